@@ -54,7 +54,7 @@ final class ForeignCall {
 		return confine("(ClusterClient|TransientEntries)\\.callbacks\\(\\)",
 				"the application's futures can block all callback threads; use a CallbackPool or ownTasks",
 				"AsyncTemplate|ClusterMetadataTemplate|ClusterEventTemplate|Update|HeldLease|MetadataWatch|FeedWatch"
-						+ "|FeedFollower|ObservedClient|TicketLocks|TransientEntries|SharedBuckets");
+						+ "|ObservedClient|TicketLocks|TransientEntries|SharedBuckets");
 	}
 
 	private static ArchRule confine(String targets, String reason, String callers) {

@@ -185,12 +185,13 @@ class DatabaseModeApplicationTests {
 	void transactionsThatWaitForTheirLocksDoNotStarveTheHeartbeatsBehindPgBouncer(String step, CapturedOutput log) {
 		assumeTrue(PgBouncer.isInstalled(), "PgBouncer is not installed");
 		try (PgBouncer bouncer = new PgBouncer(this.url)) {
-			instance()
-				.withConfiguration(AutoConfigurations.of(DataSourceTransactionManagerAutoConfiguration.class,
-						ClassUtils.resolveClassName(
-								"io.submarine.cluster.internal.integration.locking.ClusterLockedAutoConfiguration", null),
-ClassUtils.resolveClassName("io.submarine.cluster.internal.integration.shedlock.ClusterLockProviderAutoConfiguration", null)))
-.withPropertyValues("spring.datasource.url=" + bouncer.route(this.url) + "&prepareThreshold=0")
+			instance().withConfiguration(AutoConfigurations.of(DataSourceTransactionManagerAutoConfiguration.class,
+					ClassUtils.resolveClassName(
+							"io.submarine.cluster.internal.integration.locking.ClusterLockedAutoConfiguration", null),
+					ClassUtils.resolveClassName(
+							"io.submarine.cluster.internal.integration.shedlock.ClusterLockProviderAutoConfiguration",
+							null)))
+				.withPropertyValues("spring.datasource.url=" + bouncer.route(this.url) + "&prepareThreshold=0")
 				.withBean(Locked.class)
 				.run((context) -> {
 					Phaser locked = new Phaser(PgBouncer.POOL_SIZE);

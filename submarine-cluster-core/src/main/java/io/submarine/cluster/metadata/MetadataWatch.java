@@ -14,13 +14,12 @@ import java.util.function.Consumer;
 import io.submarine.cluster.FeedGap;
 import io.submarine.cluster.ReadFailedException;
 import io.submarine.cluster.internal.client.ReplyReader;
-import io.submarine.cluster.internal.client.feed.EntryDeleted;
-import io.submarine.cluster.internal.client.feed.EntryPut;
 import io.submarine.cluster.internal.client.feed.FeedCursor;
 import io.submarine.cluster.internal.client.feed.FeedFilter;
-import io.submarine.cluster.internal.client.feed.FeedItem;
 import io.submarine.cluster.internal.client.feed.FeedWatch;
+import io.submarine.cluster.internal.protocol.Deletion;
 import io.submarine.cluster.internal.protocol.Entry;
+import io.submarine.cluster.internal.protocol.FeedItem;
 import io.submarine.cluster.internal.protocol.Keys;
 import io.submarine.cluster.internal.protocol.QueryReply;
 import io.submarine.cluster.internal.support.concurrent.Callbacks;
@@ -150,17 +149,18 @@ final class MetadataWatch<T> extends FeedWatch implements Watch {
 		List<MetadataChange<T>> changes = new ArrayList<>(items.size());
 
 		for (FeedItem item : items) {
-			if (item instanceof EntryPut put && isWatched(put.key())) {
+			String key = item.hasPut() ? item.getPut().getKey() : item.getDeletion().getKey();
+			if (item.hasPut() && isWatched(key)) {
 				if (this.present != null) {
-					this.present.put(put.key(), put.revision());
+					this.present.put(key, item.getRevision());
 				}
-				addChange(changes, put.entry());
+				addChange(changes, item.getPut());
 			}
-			else if (item instanceof EntryDeleted deletion && isWatched(deletion.key())) {
+			else if (item.hasDeletion() && isWatched(key)) {
 				if (this.present != null) {
-					this.present.remove(deletion.key());
+					this.present.remove(key);
 				}
-				changes.add(removal(deletion.key(), deletion.revision(), kindOf(deletion)));
+				changes.add(removal(key, item.getRevision(), kindOf(item.getDeletion())));
 			}
 		}
 		notify(changes);
@@ -174,8 +174,8 @@ final class MetadataWatch<T> extends FeedWatch implements Watch {
 		return new MetadataChange<>(key, null, revision, kind, null);
 	}
 
-	private static Kind kindOf(EntryDeleted deletion) {
-		return switch (deletion.cause()) {
+	private static Kind kindOf(Deletion deletion) {
+		return switch (deletion.getCause()) {
 			case DELETED -> Kind.DELETED;
 			case EXPIRED -> Kind.EXPIRED;
 			case LEASE_EXPIRED -> Kind.LEASE_EXPIRED;

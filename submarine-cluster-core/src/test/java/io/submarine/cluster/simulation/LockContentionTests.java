@@ -26,7 +26,8 @@ class LockContentionTests {
 
 	private final SimulatedScheduler time = new SimulatedScheduler(1);
 
-	private final SimulatedCluster cluster = new SimulatedCluster(this.time, FormatLevel.NEWEST, new History(this.time));
+	private final SimulatedCluster cluster = new SimulatedCluster(this.time, FormatLevel.NEWEST,
+			new History(this.time));
 
 	@Test
 	void lockIsHandedOverWithoutTheChangeFeedAfterAShortWait() {

@@ -3,6 +3,8 @@ package io.submarine.cluster.internal.client;
 import java.time.Duration;
 import java.util.List;
 
+import com.google.common.base.Preconditions;
+
 import io.submarine.cluster.ServerAddress;
 import io.submarine.cluster.internal.client.retry.RetryQueueSettings;
 
@@ -59,16 +61,13 @@ public record ClientSettings(String cluster, String displayName, String memberNa
 	}
 
 	private static void requirePositive(String what, Duration value) {
-		if (value.isNegative() || value.isZero()) {
-			throw new IllegalArgumentException("'%s' must be positive, but is %s".formatted(what, value));
-		}
+		Preconditions.checkArgument(value.compareTo(Duration.ZERO) > 0, "'%s' must be positive, but is %s", what,
+				value);
 	}
 
 	private static void requireBetween(String what, int value, int min, int max) {
-		if (value < min || value > max) {
-			throw new IllegalArgumentException(
-					"'%s' must be between %s and %s, but is %s".formatted(what, min, max, value));
-		}
+		Preconditions.checkArgument(value >= min && value <= max, "'%s' must be between %s and %s, but is %s", what,
+				min, max, value);
 	}
 
 	/**

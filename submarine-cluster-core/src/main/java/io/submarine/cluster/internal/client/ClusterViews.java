@@ -24,6 +24,8 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.event.Level;
 
+import com.google.errorprone.annotations.concurrent.GuardedBy;
+
 /**
  * Computes this instance's view of the cluster and notifies listeners when the view
  * changes. If the instance has a local server, that server's view is used, unless the
@@ -46,6 +48,7 @@ final class ClusterViews {
 
 	private final AtomicLong revision = new AtomicLong();
 
+	@GuardedBy("this")
 	private ClusterView last;
 
 	ClusterViews(ClientSettings settings, @Nullable LocalServer local, Clock clock, Executor callbacks) {
@@ -242,8 +245,8 @@ final class ClusterViews {
 		long term = (router != null) ? Math.max(router.term(), reply.getTerm()) : 0;
 		Duration staleness = (answer != null) ? age(answer).plusMillis(reply.getStalenessMillis()) : Duration.ZERO;
 		return new ClusterView(this.settings.cluster(), this.settings.memberName(), RaftRole.CLIENT, status,
-				(leader != null) ? leader.identity() : null, term, Math.max(this.revision.get(), reply.getRevision()),
-				0, peers, staleness, detail);
+				(leader != null) ? leader.identity : null, term, Math.max(this.revision.get(), reply.getRevision()), 0,
+				peers, staleness, detail);
 	}
 
 }

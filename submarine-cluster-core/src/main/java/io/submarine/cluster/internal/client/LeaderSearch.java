@@ -14,7 +14,8 @@ import org.slf4j.event.Level;
  * waiting for a leader, a server is accepted as the leader only if it reports that role
  * itself. Otherwise, a hint from the current read server is sufficient.
  * <p>
- * Must be used only on the client thread, except for the read-only methods.
+ * Must be used only on the client thread, but any thread can read the volatile fields and
+ * call {@link #unreachable}.
  */
 final class LeaderSearch {
 
@@ -47,9 +48,9 @@ final class LeaderSearch {
 
 	private final Router.Listener listener;
 
-	private volatile @Nullable ServerRoute leader;
+	volatile @Nullable ServerRoute leader;
 
-	private volatile long term;
+	volatile long term;
 
 	/**
 	 * The leader that the current read server reports but that does not respond to this
@@ -80,14 +81,6 @@ final class LeaderSearch {
 		this.listener = listener;
 	}
 
-	@Nullable ServerRoute leader() {
-		return this.leader;
-	}
-
-	long term() {
-		return this.term;
-	}
-
 	/**
 	 * Returns the address of the leader if the current read server still reports that
 	 * leader well after this client lost contact with it. Returns {@code null} otherwise.
@@ -108,12 +101,12 @@ final class LeaderSearch {
 				&& (!named.server.toString().equals(status.leader()) || status.term() != named.term)) {
 			this.lost = null;
 		}
-		if (route.serves() && status.isLeader()) {
+		if (route.serves && status.isLeader()) {
 			follow(route, status);
 			return;
 		}
 		markNotLeader(route);
-		if (!route.serves() || (this.leader != null && status.term() <= this.term)) {
+		if (!route.serves || (this.leader != null && status.term() <= this.term)) {
 			return;
 		}
 		// If no write is waiting for a leader, trust the read server's hint without

@@ -56,7 +56,7 @@ final class Rejections {
 	}
 
 	void notRejectedBy(ServerRoute route) {
-		this.rejecting.remove(route.identity());
+		this.rejecting.remove(route.identity);
 		this.reason = null;
 	}
 
@@ -64,7 +64,7 @@ final class Rejections {
 		if (!isRejectedByAll()) {
 			this.rejectedByAllSince = now;
 		}
-		this.rejecting.add(route.identity());
+		this.rejecting.add(route.identity);
 		if (isRejectedByAll() && now - this.rejectedByAllSince > DELAY) {
 			this.reason = ("all servers reject connections from this instance; check that "
 					+ "submarine.cluster.security.*, submarine.cluster.environment and the cluster name match "

@@ -52,7 +52,8 @@ abstract class ResumedStream<T> implements StreamCall {
 	 */
 	private int failures;
 
-	private @Nullable LinkException lastFailure;
+	/** The failure that ended the most recent server stream, if any. */
+	volatile @Nullable LinkException lastFailure;
 
 	ResumedStream(Streams streams, StreamReceiver<T> receiver) {
 		this.streams = streams;
@@ -104,13 +105,6 @@ abstract class ResumedStream<T> implements StreamCall {
 	@Override
 	public final void cancel() {
 		end(null);
-	}
-
-	/**
-	 * Returns the failure that ended the most recent server stream, if any.
-	 */
-	final synchronized @Nullable LinkException lastFailure() {
-		return this.lastFailure;
 	}
 
 	final void fail(LinkException failure) {

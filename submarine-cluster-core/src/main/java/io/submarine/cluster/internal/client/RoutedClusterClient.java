@@ -44,6 +44,7 @@ import io.submarine.cluster.internal.protocol.TaskEdit;
 import io.submarine.cluster.internal.stats.RetryQueueView;
 import io.submarine.cluster.internal.support.concurrent.Pool;
 import io.submarine.cluster.internal.support.concurrent.Scheduler;
+import com.google.common.base.Preconditions;
 import org.jspecify.annotations.Nullable;
 
 import com.google.errorprone.annotations.concurrent.GuardedBy;
@@ -131,10 +132,8 @@ public final class RoutedClusterClient implements ClusterClient {
 	 */
 	public RoutedClusterClient(ClientSettings settings, Connector connector, @Nullable LocalServer local,
 			Scheduler scheduler) {
-		if (settings.servers().isEmpty()) {
-			throw new IllegalArgumentException(
-					"No server addresses are configured for cluster '%s'".formatted(settings.cluster()));
-		}
+		Preconditions.checkArgument(!settings.servers().isEmpty(),
+				"No server addresses are configured for cluster '%s'", settings.cluster());
 		this.settings = settings;
 		this.connector = connector;
 		this.local = local;

@@ -101,11 +101,11 @@ final class Router implements StatusRequests.Listener {
 	 * is none. The local server is preferred whenever it is serving requests.
 	 */
 	@Nullable ServerRoute readServer() {
-		return this.servers.readServer();
+		return this.servers.readServer;
 	}
 
 	@Nullable ServerRoute leader() {
-		return this.leaders.leader();
+		return this.leaders.leader;
 	}
 
 	/**
@@ -114,7 +114,7 @@ final class Router implements StatusRequests.Listener {
 	 */
 	@Nullable LocalServer restingServer() {
 		ServerRoute route = leader();
-		LocalServer local = (route != null && route == readServer()) ? route.localServer() : null;
+		LocalServer local = (route != null && route == readServer()) ? route.local : null;
 		return (local != null && local.isResting()) ? local : null;
 	}
 
@@ -140,7 +140,7 @@ final class Router implements StatusRequests.Listener {
 	 * Returns the highest leader term that has been seen in the current data set.
 	 */
 	long term() {
-		return this.leaders.term();
+		return this.leaders.term;
 	}
 
 	/**
@@ -148,7 +148,7 @@ final class Router implements StatusRequests.Listener {
 	 * none yet.
 	 */
 	@Nullable ReportedStatus lastStatus() {
-		return this.servers.lastStatus();
+		return this.servers.lastStatus;
 	}
 
 	/**
@@ -157,7 +157,7 @@ final class Router implements StatusRequests.Listener {
 	 */
 	boolean bypassesLocal() {
 		ServerRoute local = this.routes.local();
-		return local != null && !local.serves() && readServer() != local;
+		return local != null && !local.serves && readServer() != local;
 	}
 
 	/**
@@ -165,7 +165,7 @@ final class Router implements StatusRequests.Listener {
 	 * server. The reason is reset to {@code null} when a read server is selected.
 	 */
 	@Nullable String skipReason() {
-		return this.servers.skipReason();
+		return this.servers.skipReason;
 	}
 
 	/**
@@ -293,7 +293,7 @@ final class Router implements StatusRequests.Listener {
 			this.rounds.begin(isSearchNeeded());
 		}
 		ServerRoute local = this.routes.local();
-		if (local != null && (readServer() != local || !local.serves())) {
+		if (local != null && (readServer() != local || !local.serves)) {
 			this.thread.loop.scheduleOnce(this.askLocalPlanned, () -> this.statusRequests.ask(local), LOCAL_PAUSE);
 		}
 	}
@@ -349,7 +349,7 @@ final class Router implements StatusRequests.Listener {
 			lose(route);
 			return;
 		}
-		route.identify(ServerAddress.parse(status.reply().getSelf()));
+		route.identity = ServerAddress.parse(status.reply().getSelf());
 		chooseDataSet(route, status);
 		request.end(status.knowsLeader() && !status.isClient() && this.dataSets.allows(status.dataSet()));
 		consider(route, status, request.hints);
@@ -369,7 +369,7 @@ final class Router implements StatusRequests.Listener {
 	private void consider(ServerRoute route, ReportedStatus status, int hints) {
 		route.noteStatus(this.dataSets.allows(status.dataSet()) && status.serves());
 		List<ServerAddress> peers = status.reply().getPeersList().stream().map(ServerAddress::parse).toList();
-		if (route.serves() && status.knowsLeader() && status.term() >= term()) {
+		if (route.serves && status.knowsLeader() && status.term() >= term()) {
 			this.routes.learn(peers);
 		}
 		else {
@@ -377,14 +377,14 @@ final class Router implements StatusRequests.Listener {
 		}
 		if (this.servers.answered(route, status, leader())) {
 			this.leaders.answered(route, status, route == readServer(), hints);
-			if (!route.serves() || !status.isLeader()) {
+			if (!route.serves || !status.isLeader()) {
 				this.servers.leaveIfIsolated(route, status, leader());
 			}
 		}
 		else {
 			this.leaders.markNotLeader(route);
 		}
-		if (!route.serves() && !isComplete()) {
+		if (!route.serves && !isComplete()) {
 			this.statusRequests.ask(leader(), 0);
 			this.statusRequests.askHinted(status.leader(), route, hints);
 		}
@@ -416,17 +416,17 @@ final class Router implements StatusRequests.Listener {
 				this.rejections.logBeforeFirstAnswer(failure);
 			}
 		}
-		if (silent && route.hasRepliedSinceStatusRequest()) {
+		if (silent && route.replied) {
 			return;
 		}
-		if (silent && route.hasEverAnswered() && route.countTimeout() >= TIMEOUTS_BEFORE_RECONNECT) {
+		if (silent && route.answered && ++route.timeouts >= TIMEOUTS_BEFORE_RECONNECT) {
 			this.routes.drop(route);
 		}
 		lose(route);
 	}
 
 	private void lose(ServerRoute route) {
-		route.noteLost();
+		route.reached = false;
 		this.leaders.lose(route, lastStatus(), this.thread.nanoTime());
 		this.servers.leave(route);
 		searchIfIncomplete();

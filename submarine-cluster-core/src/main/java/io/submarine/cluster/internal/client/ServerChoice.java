@@ -12,7 +12,7 @@ import org.jspecify.annotations.Nullable;
  * <li>A server whose data set differs from the one selected by {@link DataSetChoice} is
  * never used.
  * </ul>
- * Must be used only on the client thread, except for the read-only methods.
+ * Must be used only on the client thread, but any thread can read the volatile fields.
  */
 final class ServerChoice {
 
@@ -30,11 +30,11 @@ final class ServerChoice {
 
 	private final Runnable onFound;
 
-	private volatile @Nullable ServerRoute readServer;
+	volatile @Nullable ServerRoute readServer;
 
-	private volatile @Nullable ReportedStatus lastStatus;
+	volatile @Nullable ReportedStatus lastStatus;
 
-	private volatile @Nullable String skipReason;
+	volatile @Nullable String skipReason;
 
 	/**
 	 * Whether all servers have already been queried for the initial selection of a data
@@ -57,21 +57,9 @@ final class ServerChoice {
 		this.readServer = routes.local();
 	}
 
-	@Nullable ServerRoute readServer() {
-		return this.readServer;
-	}
-
-	@Nullable ReportedStatus lastStatus() {
-		return this.lastStatus;
-	}
-
-	@Nullable String skipReason() {
-		return this.skipReason;
-	}
-
 	boolean isServed() {
 		ServerRoute present = this.readServer;
-		return present != null && present.serves();
+		return present != null && present.serves;
 	}
 
 	/**
@@ -122,7 +110,7 @@ final class ServerChoice {
 			}
 		}
 		else if (this.readServer == null
-				|| (this.readServer != route && route.serves() && (route.isLocal() || !isServed()))) {
+				|| (this.readServer != route && route.serves && (route.isLocal() || !isServed()))) {
 			use(route);
 		}
 		if (route == this.readServer) {
@@ -162,7 +150,8 @@ final class ServerChoice {
 	 */
 	void leaveIfIsolated(ServerRoute route, ReportedStatus status, @Nullable ServerRoute leader) {
 		boolean isolated = !status.knowsLeader() && leader != null && route == this.readServer && !route.isLocal();
-		if (route.countAnswersWithoutLeader(isolated) < MAX_ANSWERS_WITHOUT_LEADER) {
+		route.answersWithoutLeader = isolated ? route.answersWithoutLeader + 1 : 0;
+		if (route.answersWithoutLeader < MAX_ANSWERS_WITHOUT_LEADER) {
 			return;
 		}
 		if (leader != null && leader.isDisconnected()) {

@@ -10,6 +10,7 @@ import io.submarine.cluster.internal.protocol.Connection;
 import io.submarine.cluster.internal.protocol.Connector;
 import io.submarine.cluster.internal.protocol.LocalServer;
 import io.submarine.cluster.internal.protocol.ReplyReceiver;
+import com.google.errorprone.annotations.concurrent.GuardedBy;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -23,7 +24,7 @@ final class ServerRoute implements TopicTransport.Server {
 
 	private final ServerAddress address;
 
-	private final @Nullable LocalServer local;
+	final @Nullable LocalServer local;
 
 	private final @Nullable Connector connector;
 
@@ -31,6 +32,7 @@ final class ServerRoute implements TopicTransport.Server {
 
 	private volatile @Nullable Connection connection;
 
+	@GuardedBy("this")
 	private boolean closed;
 
 	private final AtomicLong lastId = new AtomicLong();
@@ -39,12 +41,12 @@ final class ServerRoute implements TopicTransport.Server {
 	 * The address that the server reports for itself, which may differ from the
 	 * configured address.
 	 */
-	private volatile ServerAddress identity;
+	volatile ServerAddress identity;
 
 	/**
 	 * Whether the server has replied to any call since the last status request was sent.
 	 */
-	private volatile boolean replied;
+	volatile boolean replied;
 
 	/**
 	 * Whether a call other than a status request has been made since the last call to
@@ -55,38 +57,38 @@ final class ServerRoute implements TopicTransport.Server {
 	/**
 	 * Whether the server has responded to a status request and has not failed since.
 	 */
-	private volatile boolean reached;
+	volatile boolean reached;
 
 	/**
 	 * Whether the server can handle this client's requests. Set to {@code false} if its
 	 * latest status shows that it is not serving or has a different data set.
 	 */
-	private volatile boolean serves = true;
+	volatile boolean serves = true;
 
 	// The fields below are accessed only on the client thread.
 
 	/**
 	 * Whether a status request is in flight.
 	 */
-	private boolean asked;
+	boolean asked;
 
 	private @Nullable Long askedAt;
 
 	/**
 	 * Whether the server has ever responded to a status request.
 	 */
-	private boolean answered;
+	boolean answered;
 
 	/**
 	 * The number of consecutive status responses in which the server reported no leader
 	 * although this client knew one.
 	 */
-	private int answersWithoutLeader;
+	int answersWithoutLeader;
 
 	/**
 	 * The number of consecutive status requests that have timed out.
 	 */
-	private int timeouts;
+	int timeouts;
 
 	long lastUsed;
 
@@ -111,20 +113,8 @@ final class ServerRoute implements TopicTransport.Server {
 		return this.local != null;
 	}
 
-	@Nullable LocalServer localServer() {
-		return this.local;
-	}
-
 	boolean isTo(ServerAddress server) {
 		return this.identity.equals(server) || this.address.equals(server);
-	}
-
-	ServerAddress identity() {
-		return this.identity;
-	}
-
-	void identify(ServerAddress self) {
-		this.identity = self;
 	}
 
 	@Override
@@ -208,14 +198,6 @@ final class ServerRoute implements TopicTransport.Server {
 		this.replied = false;
 	}
 
-	void noteStatusRequestEnded() {
-		this.asked = false;
-	}
-
-	boolean isAsked() {
-		return this.asked;
-	}
-
 	void noteStatus(boolean useful) {
 		this.answered = true;
 		this.timeouts = 0;
@@ -223,53 +205,9 @@ final class ServerRoute implements TopicTransport.Server {
 		this.reached = true;
 	}
 
-	/**
-	 * Records that a status request has timed out, and returns the number of such
-	 * requests since the last status response.
-	 */
-	int countTimeout() {
-		return ++this.timeouts;
-	}
-
-	void noteLost() {
-		this.reached = false;
-	}
-
-	/**
-	 * Marks the server as unusable until its next status response.
-	 */
-	void bypass() {
-		this.serves = false;
-	}
-
-	boolean serves() {
-		return this.serves;
-	}
-
-	boolean isReached() {
-		return this.reached;
-	}
-
-	boolean hasEverAnswered() {
-		return this.answered;
-	}
-
-	/**
-	 * Increments the count of consecutive responses without a leader if {@code another}
-	 * is {@code true}, and resets the count otherwise. Returns the new count.
-	 */
-	int countAnswersWithoutLeader(boolean another) {
-		this.answersWithoutLeader = another ? this.answersWithoutLeader + 1 : 0;
-		return this.answersWithoutLeader;
-	}
-
 	boolean wasAskedSince(long moment) {
 		Long last = this.askedAt;
 		return last != null && last - moment >= 0;
-	}
-
-	boolean hasRepliedSinceStatusRequest() {
-		return this.replied;
 	}
 
 	@Override

@@ -87,15 +87,7 @@ final class ServerRoutes {
 	}
 
 	private @Nullable ServerRoute find(ServerAddress server) {
-		if (this.local != null && this.local.isTo(server)) {
-			return this.local;
-		}
-		for (ServerRoute route : this.open) {
-			if (route.isTo(server)) {
-				return route;
-			}
-		}
-		return null;
+		return all().filter((route) -> route.isTo(server)).findFirst().orElse(null);
 	}
 
 	private Stream<ServerRoute> all() {
@@ -107,7 +99,7 @@ final class ServerRoutes {
 	 * failed since. This method is thread-safe.
 	 */
 	boolean isReached(ServerAddress server) {
-		return all().anyMatch((route) -> route.isReached() && route.isTo(server));
+		return all().anyMatch((route) -> route.reached && route.isTo(server));
 	}
 
 	/**
@@ -145,7 +137,7 @@ final class ServerRoutes {
 		List<ServerAddress> all = new ArrayList<>(this.peers);
 		for (ServerAddress server : this.configured) {
 			ServerRoute route = find(server);
-			if (!all.contains((route != null) ? route.identity() : server)) {
+			if (!all.contains((route != null) ? route.identity : server)) {
 				all.add(server);
 			}
 		}
@@ -159,7 +151,7 @@ final class ServerRoutes {
 	void closeIdle(@Nullable ServerRoute used, @Nullable ServerRoute leader, long now) {
 		for (ServerRoute route : this.open) {
 			route.noteUse(now);
-			if (route == used || route.isAsked() || now - route.lastUsed <= MAX_IDLE) {
+			if (route == used || route.asked || now - route.lastUsed <= MAX_IDLE) {
 				continue;
 			}
 			if (route == leader) {
@@ -186,7 +178,7 @@ final class ServerRoutes {
 	 */
 	void dropAllBut(ServerRoute kept) {
 		all().filter((route) -> route != kept).forEach((route) -> {
-			route.bypass();
+			route.serves = false;
 			drop(route);
 		});
 	}

@@ -31,7 +31,7 @@ final class SessionKeeper {
 	 * A random token that proves that a command comes from the client that opened the
 	 * session. Never 0, which stands for no owner.
 	 */
-	private final long owner = new SecureRandom().nextLong() | 1;
+	final long owner = new SecureRandom().nextLong() | 1;
 
 	private final String cluster;
 
@@ -53,10 +53,6 @@ final class SessionKeeper {
 		this.thread = thread;
 		this.router = router;
 		this.keepAlives = keepAlives;
-	}
-
-	long owner() {
-		return this.owner;
 	}
 
 	/**

@@ -73,7 +73,7 @@ final class StatusRequests {
 	}
 
 	void ask(@Nullable ServerRoute route, int hints) {
-		if (route != null && !route.isAsked()) {
+		if (route != null && !route.asked) {
 			route.noteStatusRequest(this.thread.nanoTime());
 			new StatusRequest(route, hints).send(CallRequest.newBuilder().setStatus(StatusQuery.getDefaultInstance()));
 		}
@@ -115,11 +115,11 @@ final class StatusRequests {
 			if (route.wasAskedSince(this.askAllFrom)) {
 				continue;
 			}
-			if (route.isAsked()) {
+			if (route.asked) {
 				planAskAll();
 				continue;
 			}
-			if (!route.isLocal() && !route.isReached()) {
+			if (!route.isLocal() && !route.reached) {
 				// Force a new connection. On the existing one, the request would fail
 				// immediately with the error of the last connection attempt.
 				this.routes.drop(route);
@@ -175,7 +175,7 @@ final class StatusRequests {
 		 * use
 		 */
 		void end(boolean knowsLeader) {
-			this.server.noteStatusRequestEnded();
+			this.server.asked = false;
 			for (ServerAddress listed : StatusRequests.this.routes.servers()) {
 				if (this.server.isTo(listed)) {
 					StatusRequests.this.leaderless.compute(listed, (same, before) -> knowsLeader ? null : this.begin);

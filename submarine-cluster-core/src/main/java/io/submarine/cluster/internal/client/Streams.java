@@ -75,8 +75,20 @@ final class Streams {
 		return (server != null) ? server.isLocal() : null;
 	}
 
+	/**
+	 * Opens a stream of topic messages. It needs no position, because each server starts
+	 * with its buffered messages and the receiver discards duplicates.
+	 */
 	StreamCall listen(long publisher, StreamReceiver<TopicBatch> receiver) {
-		return begin(new Listen(this, publisher, receiver));
+		return begin(new ResumedStream<>(this, receiver) {
+
+			@Override
+			StreamCall open(ClusterService server, long dataSet, StreamReceiver<TopicBatch> to) {
+				return server
+					.listen(TopicListenRequest.newBuilder().setDataSet(dataSet).setPublisher(publisher).build(), to);
+			}
+
+		});
 	}
 
 	StreamCall scan(ScanRequest request, StreamReceiver<ScanPage> receiver) {
@@ -86,7 +98,7 @@ final class Streams {
 				LinkException last = this.waitingScans.contains(scan)
 						? new LinkException("the limit of %s concurrent scans has been reached".formatted(MAX_SCANS),
 								false, null)
-						: scan.lastFailure();
+						: scan.lastFailure;
 				scan.fail(new LinkException("no server returned the first page of results within %s%s".formatted(
 						ExceptionTranslator.describe(this.scanLimit),
 						(last != null) ? "; last error: " + last.getMessage() : ""), false, last));
@@ -191,7 +203,7 @@ final class Streams {
 	 */
 	private static final class Feed extends ResumedStream<FeedChunk> {
 
-		private FeedRequest request;
+		private volatile FeedRequest request;
 
 		Feed(Streams streams, FeedRequest request, StreamReceiver<FeedChunk> receiver) {
 			super(streams, receiver);
@@ -200,11 +212,7 @@ final class Streams {
 
 		@Override
 		StreamCall open(ClusterService server, long dataSet, StreamReceiver<FeedChunk> to) {
-			FeedRequest from;
-			synchronized (this) {
-				from = this.request;
-			}
-			return server.feed(from.toBuilder().setDataSet(dataSet).build(), to);
+			return server.feed(this.request.toBuilder().setDataSet(dataSet).build(), to);
 		}
 
 		/**
@@ -222,27 +230,6 @@ final class Streams {
 			}
 			List<FeedItem> unseen = chunk.getItemsList().stream().filter((item) -> item.getRevision() >= next).toList();
 			return chunk.toBuilder().clearItems().addAllItems(unseen).build();
-		}
-
-	}
-
-	/**
-	 * A stream of topic messages. It needs no position, because each server starts with
-	 * its buffered messages and the receiver discards duplicates.
-	 */
-	private static final class Listen extends ResumedStream<TopicBatch> {
-
-		private final long publisher;
-
-		Listen(Streams streams, long publisher, StreamReceiver<TopicBatch> receiver) {
-			super(streams, receiver);
-			this.publisher = publisher;
-		}
-
-		@Override
-		StreamCall open(ClusterService server, long dataSet, StreamReceiver<TopicBatch> to) {
-			return server
-				.listen(TopicListenRequest.newBuilder().setDataSet(dataSet).setPublisher(this.publisher).build(), to);
 		}
 
 	}

@@ -2,6 +2,8 @@ package io.submarine.cluster.internal.client;
 
 import java.util.ArrayList;
 import java.util.List;
+import java.util.NavigableMap;
+import java.util.TreeMap;
 
 import org.jspecify.annotations.Nullable;
 
@@ -20,9 +22,10 @@ final class Window {
 
 	private final long session;
 
-	private final @Nullable PendingWrite[] slots;
+	private final int size;
 
-	private long low = 1;
+	/** The unanswered writes by request number. */
+	private final NavigableMap<Long, PendingWrite> writes = new TreeMap<>();
 
 	private long next = 1;
 
@@ -30,7 +33,7 @@ final class Window {
 
 	Window(long session, int size) {
 		this.session = session;
-		this.slots = new PendingWrite[size];
+		this.size = size;
 	}
 
 	long session() {
@@ -42,7 +45,7 @@ final class Window {
 	 * will never be sent again.
 	 */
 	long low() {
-		return this.low;
+		return isEmpty() ? this.next : this.writes.firstKey();
 	}
 
 	/**
@@ -54,7 +57,7 @@ final class Window {
 	}
 
 	boolean isEmpty() {
-		return this.low == this.next;
+		return this.writes.isEmpty();
 	}
 
 	boolean isNewest(PendingWrite write) {
@@ -62,14 +65,10 @@ final class Window {
 	}
 
 	boolean hasRoom() {
-		while (this.next - this.low == this.slots.length) {
-			PendingWrite lowest = at(this.low);
-			if (lowest == null || !lowest.isAbandoned()) {
-				return false;
-			}
-			remove(lowest);
+		if (this.next - low() == this.size && this.writes.firstEntry().getValue().isAbandoned()) {
+			this.writes.pollFirstEntry();
 		}
-		return true;
+		return this.next - low() < this.size;
 	}
 
 	/**
@@ -84,11 +83,10 @@ final class Window {
 	}
 
 	/**
-	 * Stores a write in the slot for its request number, replacing any write that held
-	 * the number.
+	 * Stores a write under its request number, replacing any write that held the number.
 	 */
 	void replace(PendingWrite write) {
-		this.slots[index(write.number)] = write;
+		this.writes.put(write.number, write);
 	}
 
 	/**
@@ -96,17 +94,11 @@ final class Window {
 	 * number in the meantime.
 	 */
 	void remove(PendingWrite write) {
-		if (!write.equals(at(write.number))) {
-			return;
-		}
-		this.slots[index(write.number)] = null;
-		while (this.low < this.next && this.slots[index(this.low)] == null) {
-			this.low++;
-		}
+		this.writes.remove(write.number, write);
 	}
 
 	@Nullable PendingWrite at(long number) {
-		return (number >= this.low && number < this.next) ? this.slots[index(number)] : null;
+		return this.writes.get(number);
 	}
 
 	/**
@@ -114,18 +106,7 @@ final class Window {
 	 * order.
 	 */
 	List<PendingWrite> from(long number) {
-		List<PendingWrite> found = new ArrayList<>();
-		for (long i = Math.max(number, this.low); i < this.next; i++) {
-			PendingWrite write = at(i);
-			if (write != null) {
-				found.add(write);
-			}
-		}
-		return found;
-	}
-
-	private int index(long number) {
-		return (int) (number % this.slots.length);
+		return List.copyOf(this.writes.tailMap(number).values());
 	}
 
 }

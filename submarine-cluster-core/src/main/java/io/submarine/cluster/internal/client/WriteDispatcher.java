@@ -74,7 +74,7 @@ final class WriteDispatcher {
 	}
 
 	long owner() {
-		return this.sessions.owner();
+		return this.sessions.owner;
 	}
 
 	CompletableFuture<Reply> submit(String what, Command command, Duration limit) {

@@ -25,6 +25,8 @@ import io.submarine.cluster.internal.protocol.Refusal;
 import io.submarine.cluster.internal.protocol.Reply;
 import org.jspecify.annotations.Nullable;
 
+import com.google.errorprone.annotations.concurrent.GuardedBy;
+
 /**
  * Tracks all writes that have no outcome yet, and keeps the writes that are waiting to be
  * sent in order. This class implements the client side of the write protocol described in
@@ -34,12 +36,12 @@ import org.jspecify.annotations.Nullable;
  * send their writes directly on their own threads. As soon as one write has to wait, all
  * later writes queue behind it until the client thread has sent them in submission order.
  * <p>
- * All state is guarded by this object's monitor. A write is passed to a connection while
- * the monitor is held, and recording a failure requires the same monitor. A write
- * therefore cannot overtake an earlier, failed write from the same thread. The lock order
- * is this monitor first, then the connection's locks; a connection holds none of its
- * locks when it calls a receiver. The local server is called without holding the monitor,
- * because it applies all writes that it accepts in order.
+ * A write is passed to a connection while this object's monitor is held, and recording a
+ * failure requires the same monitor. A write therefore cannot overtake an earlier, failed
+ * write from the same thread. The lock order is this monitor first, then the connection's
+ * locks; a connection holds none of its locks when it calls a receiver. The local server
+ * is called without holding the monitor, because it applies all writes that it accepts in
+ * order.
  * <p>
  * When the leader rejects a write for a temporary reason, it also rejects all later
  * writes of the same flow. These writes are queued again and are resent in their original
@@ -52,25 +54,32 @@ final class WriteQueue {
 
 	private final long maxBytes;
 
+	@GuardedBy("this")
 	private final NavigableSet<PendingWrite> waiting = new TreeSet<>(Comparator.comparingLong((write) -> write.order));
 
+	@GuardedBy("this")
 	private final LateResults lateResults;
 
+	@GuardedBy("this")
 	private @Nullable Window window;
 
 	/**
 	 * The leader to which callers send their writes directly, or {@code null} while new
 	 * writes have to be queued.
 	 */
+	@GuardedBy("this")
 	private @Nullable ServerRoute target;
 
+	@GuardedBy("this")
 	private long targetTerm;
 
+	@GuardedBy("this")
 	private long flow = 1;
 
 	/**
 	 * The route of the most recent attempt.
 	 */
+	@GuardedBy("this")
 	private @Nullable ServerRoute lastRoute;
 
 	/**
@@ -82,6 +91,7 @@ final class WriteQueue {
 	 * Whether an attempt has failed since the client thread started sending the waiting
 	 * writes.
 	 */
+	@GuardedBy("this")
 	private boolean interrupted;
 
 	/**
@@ -93,14 +103,19 @@ final class WriteQueue {
 	/**
 	 * Whether writes of an earlier flow may still be awaiting a response.
 	 */
+	@GuardedBy("this")
 	private boolean flowEnding;
 
+	@GuardedBy("this")
 	private boolean closed;
 
+	@GuardedBy("this")
 	private final Set<PendingWrite> pending = new LinkedHashSet<>();
 
+	@GuardedBy("this")
 	private long pendingBytes;
 
+	@GuardedBy("this")
 	private long lastOrder;
 
 	WriteQueue(int size) {
@@ -152,7 +167,7 @@ final class WriteQueue {
 		return null;
 	}
 
-	private Attempt attempt(PendingWrite write, Window numbered, ServerRoute leader, long term) {
+	private synchronized Attempt attempt(PendingWrite write, Window numbered, ServerRoute leader, long term) {
 		Attempt attempt = new Attempt(write, numbered, leader, term, this.flow);
 		this.lastRoute = leader;
 		write.state = State.SENT;
@@ -262,7 +277,7 @@ final class WriteQueue {
 	 * writes of a flow before it rejected a later one. It can still reject those writes,
 	 * and the writes of the next flow would then overtake them.
 	 */
-	private boolean hasUnansweredEarlierFlow(Window present) {
+	private synchronized boolean hasUnansweredEarlierFlow(Window present) {
 		for (PendingWrite write : present.from(0)) {
 			Attempt sent = write.inFlight();
 			if (sent != null && sent.flow < this.flow) {
@@ -294,7 +309,7 @@ final class WriteQueue {
 		}
 	}
 
-	private void startFlowAfter(long ended) {
+	private synchronized void startFlowAfter(long ended) {
 		if (this.flow == ended) {
 			this.flow++;
 			this.flowEnding = true;
@@ -302,7 +317,7 @@ final class WriteQueue {
 		}
 	}
 
-	private void wait(PendingWrite write) {
+	private synchronized void wait(PendingWrite write) {
 		write.state = State.WAITING;
 		this.target = null;
 		this.waiting.add(write);
@@ -348,7 +363,7 @@ final class WriteQueue {
 	 * leader will reject those too. Each of these writes remains in doubt until its own
 	 * response arrives.
 	 */
-	private void endFlow(Attempt rejected, Refusal refusal) {
+	private synchronized void endFlow(Attempt rejected, Refusal refusal) {
 		// A rejection in an earlier session does not affect the current session's flow.
 		if (rejected.window == this.window) {
 			startFlowAfter(rejected.flow);
@@ -484,7 +499,7 @@ final class WriteQueue {
 		return this.lateResults.get(id);
 	}
 
-	private void end(PendingWrite write) {
+	private synchronized void end(PendingWrite write) {
 		this.waiting.remove(write);
 		this.pending.remove(write);
 		this.pendingBytes -= write.command.getSerializedSize();

@@ -11,9 +11,9 @@ import io.submarine.cluster.event.ClusterEventPublisher;
 import io.submarine.cluster.internal.client.feed.EventPublished;
 import io.submarine.cluster.internal.client.feed.FeedCursor;
 import io.submarine.cluster.internal.client.feed.FeedFilter;
-import io.submarine.cluster.internal.client.feed.FeedItem;
 import io.submarine.cluster.internal.client.feed.FeedWatch;
 import io.submarine.cluster.internal.event.ClusterEventCodec.UnreadableEventException;
+import io.submarine.cluster.internal.protocol.FeedItem;
 import io.submarine.cluster.metadata.Watch;
 import io.submarine.cluster.metadata.WatchListener;
 import io.submarine.cluster.metadata.WatchOptions;
@@ -60,9 +60,9 @@ final class EventWatch<T> extends FeedWatch implements Watch {
 			if (lost != null) {
 				gap = lost;
 			}
-			if (!isClosed() && item instanceof EventPublished event) {
+			if (!isClosed() && item.hasEvent()) {
 				try {
-					read(event).ifPresent(found::add);
+					read(EventPublished.of(item)).ifPresent(found::add);
 				}
 				catch (UnreadableEventException ex) {
 					unreadable.add(new ReadFailedException(String.valueOf(ex.getMessage()), ex.getCause()));

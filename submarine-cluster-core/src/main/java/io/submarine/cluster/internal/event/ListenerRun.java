@@ -18,8 +18,8 @@ import io.submarine.cluster.internal.client.feed.FeedEnd;
 import io.submarine.cluster.internal.client.feed.FeedFilter;
 import io.submarine.cluster.internal.client.feed.FeedFollower;
 import io.submarine.cluster.internal.client.feed.FeedFollower.Start;
-import io.submarine.cluster.internal.client.feed.FeedItem;
 import io.submarine.cluster.internal.event.EventDelivery.StopSignal;
+import io.submarine.cluster.internal.protocol.FeedItem;
 import io.submarine.cluster.internal.support.concurrent.BoundedPool;
 import io.submarine.cluster.internal.support.concurrent.DaemonThreads;
 import io.submarine.cluster.internal.support.concurrent.Loggers;
@@ -189,19 +189,19 @@ final class ListenerRun implements FeedFollower.Reader {
 			// Skip items before the position. If the listener was stopped partway
 			// through a transaction, the change feed delivers the whole transaction
 			// again.
-			if (item.revision() >= this.position.next()) {
-				this.position.moveTo(item.revision());
+			if (item.getRevision() >= this.position.next()) {
+				this.position.moveTo(item.getRevision());
 				if (this.stop.isGiven() || !deliver(item)) {
 					return;
 				}
-				this.position.moveTo(item.revision() + 1);
+				this.position.moveTo(item.getRevision() + 1);
 			}
 		}
 	}
 
 	private boolean deliver(FeedItem item) {
-		if (item instanceof EventPublished event) {
-			return this.delivery.deliver(event, this.stop);
+		if (item.hasEvent()) {
+			return this.delivery.deliver(EventPublished.of(item), this.stop);
 		}
 		FeedGap gap = PublisherMarker.gapOf(item);
 		return gap == null || this.delivery.deliver(gap, this.stop);

@@ -7,9 +7,7 @@ import java.util.function.BooleanSupplier;
 
 import io.submarine.cluster.FeedGap;
 import io.submarine.cluster.internal.client.ClusterClient;
-import io.submarine.cluster.internal.client.feed.EntryDeleted;
 import io.submarine.cluster.internal.client.feed.FeedFilter;
-import io.submarine.cluster.internal.client.feed.FeedItem;
 import io.submarine.cluster.internal.client.lease.LeaseCommands;
 import io.submarine.cluster.internal.client.lease.LeaseKeeper;
 import io.submarine.cluster.internal.client.lease.LeaseKeeper.Loss;
@@ -17,6 +15,7 @@ import io.submarine.cluster.internal.client.lease.LeaseKeeper.Policy;
 import io.submarine.cluster.internal.protocol.Command;
 import io.submarine.cluster.internal.protocol.Delete;
 import io.submarine.cluster.internal.protocol.Deletion;
+import io.submarine.cluster.internal.protocol.FeedItem;
 import io.submarine.cluster.internal.protocol.Keys;
 import io.submarine.cluster.internal.protocol.Operation;
 import io.submarine.cluster.internal.protocol.Put;
@@ -60,8 +59,8 @@ final class PublisherMarker {
 	}
 
 	static @Nullable FeedGap gapOf(FeedItem item) {
-		return (item instanceof EntryDeleted deleted && deleted.cause() != Deletion.Cause.LEASE_REVOKED)
-				? new FeedGap(1, item.revision(), FeedGap.Cause.EVENTS_LOST) : null;
+		return (item.hasDeletion() && item.getDeletion().getCause() != Deletion.Cause.LEASE_REVOKED)
+				? new FeedGap(1, item.getRevision(), FeedGap.Cause.EVENTS_LOST) : null;
 	}
 
 	/** Returns operations that make all listeners report a gap. */

@@ -110,7 +110,7 @@ final class Election implements LeaderElection {
 	}
 
 	private Loop.Task scheduleListenerWarning() {
-		return this.queues
+		return this.queues.lockCalls.loop
 			.schedule(
 					() -> logger
 						.warn("This instance cannot leave election '{}' because a LeadershipEvent listener has not "

@@ -73,22 +73,15 @@ final class LockCalls implements Executor {
 
 	private final LogLimiter misuseWarning = new LogLimiter();
 
-	private volatile Runnable recovery = () -> {
+	/** Restores the state of the locks after a protocol step has thrown. */
+	volatile Runnable recovery = () -> {
 	};
-
-	LockCalls(ClusterClient client, Duration timeout) {
-		this(client, timeout, client.scheduler().newLoop("the locks", client.ownTasks()));
-	}
 
 	LockCalls(ClusterClient client, Duration timeout, Loop loop) {
 		this.client = client;
 		this.timeout = timeout;
 		this.loop = loop;
 		this.steps = new RecoveringLoop(loop, () -> this.recovery.run());
-	}
-
-	void afterFailedStep(Runnable recovery) {
-		this.recovery = recovery;
 	}
 
 	@Override
@@ -164,12 +157,9 @@ final class LockCalls implements Executor {
 	 * has stopped.
 	 * @param done called when the deletion is confirmed or the client has stopped
 	 * @param failed called after each failed attempt
+	 * @param backOff determines the pauses between the attempts
 	 */
-	void delete(String key, Runnable done, Consumer<Throwable> failed) {
-		delete(key, done, failed, backOff());
-	}
-
-	private void delete(String key, Runnable done, Consumer<Throwable> failed, BackOff backOff) {
+	void delete(String key, Runnable done, Consumer<Throwable> failed, BackOff backOff) {
 		when(write("delete '" + key + "'", Command.newBuilder().setDelete(Delete.newBuilder().setKey(key))),
 				(reply) -> done.run(), (failure) -> {
 					failed.accept(failure);
@@ -229,7 +219,7 @@ final class LockCalls implements Executor {
 
 	private CompletableFuture<Listing> list(String prefix, Query.Builder how, PrefixReader.QuerySender queries,
 			Duration limit) {
-		return new PrefixReader(this.client.scheduler(), queries, this.client::scan)
+		return new PrefixReader(this.client, queries, (page) -> null)
 			.read("list '" + prefix + "'", how.setList(ListQuery.newBuilder().setPrefix(prefix)).build(), limit)
 			.thenApply((reply) -> new Listing(reply.getList()
 				.getEntriesList()

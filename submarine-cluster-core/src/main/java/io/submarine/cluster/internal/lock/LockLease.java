@@ -36,7 +36,8 @@ final class LockLease {
 	private static final int RENEWALS = 4;
 
 	/**
-	 * The maximum number of elections that get a dedicated change feed subscription. Each subscription makes a client reopen its stream with a longer filter.
+	 * The maximum number of elections that get a dedicated change feed subscription. Each
+	 * subscription makes a client reopen its stream with a longer filter.
 	 */
 	private static final int MAX_ELECTION_FEEDS = 8;
 

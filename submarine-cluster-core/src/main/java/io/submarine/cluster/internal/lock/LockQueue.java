@@ -295,7 +295,8 @@ final class LockQueue {
 			ByteString value = Ticket.value(this.requestedName, LockQueue.this.owner.self(), this.purpose,
 					LockQueue.this.lockCalls.loop.clock().instant());
 			this.feed.add(LockQueue.this.name, this);
-			LockQueue.this.lockCalls.put(this.key, value, this.lease.id, (reply) -> list(() -> listAfterPut(value, reply)), this::notPut);
+			LockQueue.this.lockCalls.put(this.key, value, this.lease.id,
+					(reply) -> list(() -> listAfterPut(value, reply)), this::notPut);
 		}
 
 		/**
@@ -309,7 +310,8 @@ final class LockQueue {
 			}
 			long token = reply.getPut().getCreateRevision();
 			Entry ticket = Entry.newBuilder().setKey(this.key).setValue(value).setCreateRevision(token).build();
-			return CompletableFuture.completedFuture(new Listing(List.of(ticket), FeedCursor.after(token).in(this.lease.history)));
+			return CompletableFuture
+				.completedFuture(new Listing(List.of(ticket), FeedCursor.after(token).in(this.lease.history)));
 		}
 
 		private void notPut(Throwable failure) {
@@ -399,7 +401,7 @@ final class LockQueue {
 		}
 
 		private void listed(Listing listing) {
-this.lease.history = listing.cursor().history();
+			this.lease.history = listing.cursor().history();
 			this.line.clear();
 			for (Entry ticket : listing.tickets()) {
 				this.line.put(ticket.getKey(), ticket);
@@ -587,7 +589,7 @@ this.lease.history = listing.cursor().history();
 			}, (failure) -> {
 				this.released.completeExceptionally(failure);
 				report(failure);
-			});
+			}, LockQueue.this.lockCalls.backOff());
 		}
 
 		void end() {

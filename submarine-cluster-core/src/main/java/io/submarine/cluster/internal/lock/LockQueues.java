@@ -49,7 +49,7 @@ final class LockQueues implements LockQueue.Owner {
 		this.lockCalls = lockCalls;
 		this.self = self;
 		this.ttl = ttl;
-		lockCalls.afterFailedStep(this::recover);
+		lockCalls.recovery = this::recover;
 	}
 
 	Waiter enqueue(Waiter waiter) {
@@ -90,10 +90,6 @@ final class LockQueues implements LockQueue.Owner {
 	CompletableFuture<?> cancel(Waiter waiter) {
 		HeldLock lock = withdraw(waiter);
 		return (lock != null) ? lock.release() : CompletableFuture.completedFuture(true);
-	}
-
-	Loop.Task schedule(Runnable step, Duration delay) {
-		return this.lockCalls.loop.schedule(step, delay);
 	}
 
 	@Override

@@ -7,6 +7,7 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 
+import io.submarine.cluster.internal.support.concurrent.Callbacks;
 import io.submarine.cluster.internal.support.concurrent.Loggers;
 import io.submarine.cluster.lock.ClusterLocks;
 
@@ -35,12 +36,8 @@ final class LockStatistics {
 	void notifyObserver(Consumer<LockObserver> call) {
 		LockObserver observing = this.observer;
 		if (observing != null) {
-			try {
-				call.accept(observing);
-			}
-			catch (RuntimeException | Error ex) {
-				logger.warn("Failed to update the metrics for locks and elections. The locks are not affected.", ex);
-			}
+			Callbacks.guard(() -> call.accept(observing), (ex) -> logger
+				.warn("Failed to update the metrics for locks and elections. The locks are not affected.", ex));
 		}
 	}
 

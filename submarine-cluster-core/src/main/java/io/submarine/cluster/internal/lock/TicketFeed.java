@@ -7,12 +7,11 @@ import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
 
 import io.submarine.cluster.FeedGap;
-import io.submarine.cluster.internal.client.feed.EntryDeleted;
 import io.submarine.cluster.internal.client.feed.FeedCursor;
 import io.submarine.cluster.internal.client.feed.FeedFilter;
 import io.submarine.cluster.internal.client.feed.FeedFollower;
 import io.submarine.cluster.internal.client.feed.FeedFollower.Start;
-import io.submarine.cluster.internal.client.feed.FeedItem;
+import io.submarine.cluster.internal.protocol.FeedItem;
 import io.submarine.cluster.internal.support.concurrent.Loggers;
 import io.submarine.cluster.lock.ClusterLocks;
 import org.jspecify.annotations.Nullable;
@@ -123,11 +122,10 @@ final class TicketFeed implements FeedFollower.Reader {
 	@Override
 	public void onItems(List<FeedItem> items) {
 		for (FeedItem item : items) {
-			if (item instanceof EntryDeleted deleted) {
-				Place reader = this.readers.get(Ticket.nameOf(deleted.key()));
-				if (reader != null) {
-					reader.deleted(deleted.key());
-				}
+			String key = item.getDeletion().getKey();
+			Place reader = item.hasDeletion() ? this.readers.get(Ticket.nameOf(key)) : null;
+			if (reader != null) {
+				reader.deleted(key);
 			}
 		}
 	}

@@ -86,7 +86,8 @@ public final class TicketLocks implements ClusterLocks {
 	 */
 	public TicketLocks(ClusterClient client, Supplier<String> self, Duration ttl, Duration timeout,
 			Consumer<LeadershipEvent> events) {
-		this(new LockCalls(client, timeout), self, ttl, events);
+		this(new LockCalls(client, timeout, client.scheduler().newLoop("the locks", client.ownTasks())), self, ttl,
+				events);
 	}
 
 	TicketLocks(LockCalls lockCalls, Supplier<String> self, Duration ttl, Consumer<LeadershipEvent> events) {

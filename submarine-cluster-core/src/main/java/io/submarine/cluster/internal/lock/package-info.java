@@ -1,6 +1,7 @@
 /**
  * Implements locks and leader elections on top of key-value entries, a lease and the
- * change feed. The only lock-specific logic on the servers is tracking which instance owns each ticket, and reporting whether a new ticket is the only one. Start reading at
+ * change feed. The only lock-specific logic on the servers is tracking which instance
+ * owns each ticket, and reporting whether a new ticket is the only one. Start reading at
  * {@link io.submarine.cluster.internal.lock.TicketLocks}.
  * <h2>Protocol</h2> To request a lock, an instance stores an entry, called a
  * {@code Ticket}, under the lock's name. The ticket with the lowest revision holds the
@@ -10,7 +11,9 @@
  * <ol>
  * <li>Obtain the {@code LockLease}, which all tickets of this instance share.</li>
  * <li>Store the ticket. This takes one Raft log entry.</li>
- * <li>List the lock's tickets, as of the revision at which the ticket was stored or any later revision. This needs no request if the reply has reported that the ticket is the only one.</li>
+ * <li>List the lock's tickets, as of the revision at which the ticket was stored or any
+ * later revision. This needs no request if the reply has reported that the ticket is the
+ * only one.</li>
  * <li>If older tickets exist, list the tickets again with a query that the Raft leader
  * delays until the preceding ticket is deleted, but only for a fraction of a second.</li>
  * <li>If older tickets remain, wait until the {@code TicketFeed} has reported the

@@ -23,7 +23,7 @@ import io.submarine.cluster.ClusterView;
 import io.submarine.cluster.ReadFailedException;
 import io.submarine.cluster.internal.client.CallbackPool;
 import io.submarine.cluster.internal.client.ClusterClient;
-import io.submarine.cluster.internal.client.feed.FeedItem;
+import io.submarine.cluster.internal.protocol.FeedItem;
 import io.submarine.cluster.internal.support.concurrent.Callbacks;
 import io.submarine.cluster.internal.support.concurrent.Loggers;
 import io.submarine.cluster.member.ClusterMembers;

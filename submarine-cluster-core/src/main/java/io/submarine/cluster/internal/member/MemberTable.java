@@ -8,11 +8,9 @@ import java.util.function.Consumer;
 import com.google.protobuf.ByteString;
 import io.submarine.cluster.ClusterMember;
 import io.submarine.cluster.ClusterMember.State;
-import io.submarine.cluster.internal.client.feed.EntryDeleted;
-import io.submarine.cluster.internal.client.feed.EntryPut;
-import io.submarine.cluster.internal.client.feed.FeedItem;
-import io.submarine.cluster.internal.client.feed.MemberChanged;
 import io.submarine.cluster.internal.protocol.Deletion;
+import io.submarine.cluster.internal.protocol.Entry;
+import io.submarine.cluster.internal.protocol.FeedItem;
 import io.submarine.cluster.internal.protocol.MemberChange;
 import io.submarine.cluster.internal.protocol.MemberKeys;
 import io.submarine.cluster.member.MemberEvent;
@@ -48,44 +46,46 @@ record MemberTable(String cluster, TreePMap<String, Known> members, long revisio
 		TreePMap<String, Known> next = this.members;
 		long newest = this.revision;
 		for (FeedItem item : items) {
-			newest = Math.max(newest, item.revision());
-			if (item instanceof EntryPut put && MemberKeys.isMember(put.key())) {
-				next = put(next, put, events);
+			newest = Math.max(newest, item.getRevision());
+			if (item.hasPut() && MemberKeys.isMember(item.getPut().getKey())) {
+				next = put(next, item, events);
 			}
-			else if (item instanceof EntryDeleted deleted) {
-				next = deleted(next, deleted, events);
+			else if (item.hasDeletion()) {
+				next = deleted(next, item, events);
 			}
-			else if (item instanceof MemberChanged changed) {
-				next = reported(next, changed, events);
+			else if (item.hasMember()) {
+				next = reported(next, item, events);
 			}
 		}
 		return new MemberTable(this.cluster, next, newest);
 	}
 
-	private TreePMap<String, Known> put(TreePMap<String, Known> present, EntryPut put, Consumer<MemberEvent> events) {
-		Known before = present.get(put.key());
+	private TreePMap<String, Known> put(TreePMap<String, Known> present, FeedItem item, Consumer<MemberEvent> events) {
+		Entry put = item.getPut();
+		Known before = present.get(put.getKey());
 		State state = State.UP;
 		MemberEvent.Kind kind = MemberEvent.Kind.JOINED;
-		if (before != null && before.member().incarnation() == put.entry().getLeaseId()) {
+		if (before != null && before.member().incarnation() == put.getLeaseId()) {
 			state = before.member().state();
 			kind = MemberEvent.Kind.CHANGED;
 		}
-		Known after = Known.of(this.cluster, put.key(), put.entry().getValue(), put.entry().getLeaseId(), put.time(),
-				state);
-		events.accept(new MemberEvent(kind, after.member(), put.revision()));
-		return present.plus(put.key(), after);
+		Known after = Known.of(this.cluster, put.getKey(), put.getValue(), put.getLeaseId(),
+				Instant.ofEpochMilli(item.getTimeMillis()), state);
+		events.accept(new MemberEvent(kind, after.member(), item.getRevision()));
+		return present.plus(put.getKey(), after);
 	}
 
-	private static TreePMap<String, Known> deleted(TreePMap<String, Known> present, EntryDeleted deleted,
+	private static TreePMap<String, Known> deleted(TreePMap<String, Known> present, FeedItem item,
 			Consumer<MemberEvent> events) {
-		Known before = present.get(deleted.key());
+		Deletion deleted = item.getDeletion();
+		Known before = present.get(deleted.getKey());
 		if (before == null) {
 			return present;
 		}
-		MemberEvent.Kind kind = (deleted.cause() == Deletion.Cause.LEASE_EXPIRED) ? MemberEvent.Kind.LOST
+		MemberEvent.Kind kind = (deleted.getCause() == Deletion.Cause.LEASE_EXPIRED) ? MemberEvent.Kind.LOST
 				: MemberEvent.Kind.LEFT;
-		events.accept(new MemberEvent(kind, before.member(), deleted.revision()));
-		return present.minus(deleted.key());
+		events.accept(new MemberEvent(kind, before.member(), item.getRevision()));
+		return present.minus(deleted.getKey());
 	}
 
 	/**
@@ -93,18 +93,19 @@ record MemberTable(String cluster, TreePMap<String, Known> members, long revisio
 	 * changes are ignored, because their events are derived from the put or deletion of
 	 * the member's entry.
 	 */
-	private static TreePMap<String, Known> reported(TreePMap<String, Known> present, MemberChanged changed,
+	private static TreePMap<String, Known> reported(TreePMap<String, Known> present, FeedItem item,
 			Consumer<MemberEvent> events) {
-		boolean suspect = changed.kind() == MemberChange.Kind.SUSPECT;
-		Known before = present.get(changed.key());
-		if ((!suspect && changed.kind() != MemberChange.Kind.RECOVERED) || before == null
-				|| before.member().incarnation() != changed.leaseId()) {
+		MemberChange changed = item.getMember();
+		boolean suspect = changed.getKind() == MemberChange.Kind.SUSPECT;
+		Known before = present.get(changed.getKey());
+		if ((!suspect && changed.getKind() != MemberChange.Kind.RECOVERED) || before == null
+				|| before.member().incarnation() != changed.getLeaseId()) {
 			return present;
 		}
 		Known after = before.with(suspect ? State.SUSPECT : State.UP);
 		events.accept(new MemberEvent(suspect ? MemberEvent.Kind.SUSPECT : MemberEvent.Kind.RECOVERED, after.member(),
-				changed.revision()));
-		return present.plus(changed.key(), after);
+				item.getRevision()));
+		return present.plus(changed.getKey(), after);
 	}
 
 	/**

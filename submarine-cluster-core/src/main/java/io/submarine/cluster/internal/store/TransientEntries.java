@@ -14,6 +14,7 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 
+import com.google.common.hash.Hashing;
 import com.google.protobuf.ByteString;
 import io.submarine.cluster.NotAppliedException;
 import io.submarine.cluster.internal.client.CallbackPool;
@@ -229,14 +230,8 @@ public final class TransientEntries {
 	 * Returns the SHA-256 hash of a text as a key segment of fixed length.
 	 */
 	public static String hash(String text) {
-		try {
-			return Base64.getUrlEncoder()
-				.withoutPadding()
-				.encodeToString(MessageDigest.getInstance("SHA-256").digest(text.getBytes(StandardCharsets.UTF_8)));
-		}
-		catch (NoSuchAlgorithmException ex) {
-			throw new IllegalStateException("This JVM does not support SHA-256", ex);
-		}
+		byte[] hash = Hashing.sha256().hashString(text, StandardCharsets.UTF_8).asBytes();
+		return Base64.getUrlEncoder().withoutPadding().encodeToString(hash);
 	}
 
 	/**

@@ -17,6 +17,8 @@ import io.submarine.cluster.internal.support.concurrent.Callbacks;
 import io.submarine.cluster.internal.support.concurrent.Loop;
 import org.jspecify.annotations.Nullable;
 
+import com.google.errorprone.annotations.concurrent.GuardedBy;
+
 /**
  * Limits the writes that one quota has in flight, so that a flood of web requests cannot
  * fill the client's write queue and make the application's own writes fail. A large write
@@ -41,11 +43,14 @@ final class WriteWindow {
 	private final int size;
 
 	/** The waiting writes by owner, in the order of the owners' turns. */
+	@GuardedBy("this")
 	private final Map<String, Backlog> waiting = new LinkedHashMap<>();
 
+	@GuardedBy("this")
 	private long waitingBytes;
 
 	/** The occupied slots. The last admitted write can exceed the size of the window. */
+	@GuardedBy("this")
 	private int inFlight;
 
 	WriteWindow(ClusterClient client, int size) {

@@ -10,7 +10,7 @@ import io.submarine.cluster.FeedGap;
 import io.submarine.cluster.internal.client.feed.FeedCursor;
 import io.submarine.cluster.internal.client.feed.FeedFilter;
 import io.submarine.cluster.internal.client.feed.FeedFollower;
-import io.submarine.cluster.internal.client.feed.FeedItem;
+import io.submarine.cluster.internal.protocol.FeedItem;
 import io.submarine.cluster.internal.protocol.Get;
 import io.submarine.cluster.internal.protocol.Query;
 import io.submarine.cluster.internal.protocol.TaskKeys;

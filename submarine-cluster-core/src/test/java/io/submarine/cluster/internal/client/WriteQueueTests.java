@@ -107,7 +107,7 @@ class WriteQueueTests {
 	void writesSentAfterAReconnectAreMarkedAsNewerThanWritesOnTheOldConnection() {
 		Attempt first = this.queue.admit(write("a"));
 		this.queue.abandon(first.write);
-		ServerRoute reconnected = ServerRoute.over(mock(Connector.class), this.leader.identity(), () -> 0);
+		ServerRoute reconnected = ServerRoute.over(mock(Connector.class), this.leader.identity, () -> 0);
 		this.queue.leaderFound(reconnected, 1);
 		assertThat(this.queue.admit(write("b"))).isNull();
 		assertThat(this.queue.next(reconnected, 1, this.lost).flow).isGreaterThan(first.flow);

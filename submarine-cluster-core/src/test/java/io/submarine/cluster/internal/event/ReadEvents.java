@@ -8,10 +8,10 @@ import io.submarine.cluster.internal.client.ClusterClient;
 import io.submarine.cluster.internal.client.feed.EventPublished;
 import io.submarine.cluster.internal.client.feed.FeedCursor;
 import io.submarine.cluster.internal.client.feed.FeedFilter;
-import io.submarine.cluster.internal.client.feed.FeedItem;
 import io.submarine.cluster.internal.client.feed.FeedListener;
 import io.submarine.cluster.internal.client.feed.FeedSubscription;
 import io.submarine.cluster.internal.client.feed.Subscriptions;
+import io.submarine.cluster.internal.protocol.FeedItem;
 import org.awaitility.Awaitility;
 
 /**
@@ -56,7 +56,7 @@ final class ReadEvents implements FeedListener, AutoCloseable {
 
 	@Override
 	public void onItems(List<FeedItem> items) {
-		items.forEach((item) -> this.events.add((EventPublished) item));
+		items.forEach((item) -> this.events.add(EventPublished.of(item)));
 	}
 
 	@Override

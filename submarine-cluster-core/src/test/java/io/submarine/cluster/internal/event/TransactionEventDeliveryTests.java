@@ -7,16 +7,16 @@ import java.util.concurrent.CopyOnWriteArrayList;
 import com.google.protobuf.ByteString;
 import io.submarine.cluster.FeedGap;
 import io.submarine.cluster.internal.client.StateMachineClient;
-import io.submarine.cluster.internal.client.feed.EntryPut;
 import io.submarine.cluster.internal.client.feed.EventPublished;
 import io.submarine.cluster.internal.client.feed.FeedCursor;
 import io.submarine.cluster.internal.client.feed.FeedFilter;
-import io.submarine.cluster.internal.client.feed.FeedItem;
 import io.submarine.cluster.internal.client.feed.FeedListener;
 import io.submarine.cluster.internal.client.feed.FeedSubscription;
 import io.submarine.cluster.internal.client.feed.Subscriptions;
 import io.submarine.cluster.internal.protocol.Command;
+import io.submarine.cluster.internal.protocol.Entry;
 import io.submarine.cluster.internal.protocol.Event;
+import io.submarine.cluster.internal.protocol.FeedItem;
 import io.submarine.cluster.internal.protocol.Operation;
 import io.submarine.cluster.internal.protocol.Publish;
 import io.submarine.cluster.internal.store.MetadataTemplates;
@@ -68,11 +68,11 @@ class TransactionEventDeliveryTests {
 		}
 		assertThat(batches.read).allSatisfy((batch) -> {
 			assertThat(batch).hasSize(2);
-			EntryPut put = (EntryPut) batch.get(0);
-			EventPublished event = (EventPublished) batch.get(1);
-			assertThat(event.revision()).isEqualTo(put.revision() + 1);
+			Entry put = batch.get(0).getPut();
+			EventPublished event = EventPublished.of(batch.get(1));
+			assertThat(event.revision()).isEqualTo(put.getModRevision() + 1);
 			assertThat(ClusterEventPublisherContract.CODEC.read(event).payload())
-				.isEqualTo(new NoteRenamed("7", "name " + put.version()));
+				.isEqualTo(new NoteRenamed("7", "name " + put.getVersion()));
 		});
 		assertThat(batches.found).hasSize(20).doesNotContain("stale");
 	}
@@ -112,7 +112,7 @@ class TransactionEventDeliveryTests {
 
 		@Override
 		public void onItems(List<FeedItem> items) {
-			EventPublished event = (EventPublished) items.get(items.size() - 1);
+			EventPublished event = EventPublished.of(items.get(items.size() - 1));
 			long entry = TransactionEventDeliveryTests.this.metadata
 				.getEntry("notes/7", Integer.class, ReadOptions.notBefore(event.revision()))
 				.orElseThrow()

@@ -21,8 +21,7 @@ import io.submarine.cluster.internal.client.RoutedClusterClient;
 import io.submarine.cluster.internal.client.feed.FeedCursor;
 import io.submarine.cluster.internal.client.feed.FeedFilter;
 import io.submarine.cluster.internal.client.feed.FeedFollower;
-import io.submarine.cluster.internal.client.feed.FeedItem;
-import io.submarine.cluster.internal.client.feed.MemberChanged;
+import io.submarine.cluster.internal.protocol.FeedItem;
 import io.submarine.cluster.internal.protocol.MemberChange;
 import io.submarine.cluster.internal.store.MetadataTemplates;
 import io.submarine.cluster.metadata.ClusterMetadataTemplate;
@@ -117,9 +116,9 @@ public final class MemberObserver implements FeedFollower.Reader {
 	@Override
 	public void onItems(List<FeedItem> items) {
 		for (FeedItem item : items) {
-			if (item instanceof MemberChanged change) {
-				this.counts.computeIfAbsent(change.kind(), (kind) -> new AtomicLong()).incrementAndGet();
-				if (change.kind() == MemberChange.Kind.LOST) {
+			if (item.hasMember()) {
+				this.counts.computeIfAbsent(item.getMember().getKind(), (kind) -> new AtomicLong()).incrementAndGet();
+				if (item.getMember().getKind() == MemberChange.Kind.LOST) {
 					this.lastLostAt = System.nanoTime();
 				}
 			}

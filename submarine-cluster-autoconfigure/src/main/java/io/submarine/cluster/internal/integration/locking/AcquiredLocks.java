@@ -9,7 +9,8 @@ import org.springframework.util.ClassUtils;
 /**
  * Connects a newly acquired lock to the transactions and the JPA persistence contexts of
  * the acquiring thread. All blocking ways to acquire a lock pass through this class,
- * which is public only so that the auto-configuration and other integrations can refer to it.
+ * which is public only so that the auto-configuration and other integrations can refer to
+ * it.
  */
 public final class AcquiredLocks {
 

@@ -44,13 +44,10 @@ final class DeferredWork {
 
 	private static List<Class<?>> load(String... names) {
 		ClassLoader loader = DeferredWork.class.getClassLoader();
-		List<Class<?>> present = new ArrayList<>();
-		for (String name : names) {
-			if (ClassUtils.isPresent(name, loader)) {
-				present.add(ClassUtils.resolveClassName(name, loader));
-			}
-		}
-		return List.copyOf(present);
+		return Stream.of(names)
+			.filter((name) -> ClassUtils.isPresent(name, loader))
+			.<Class<?>>map((name) -> ClassUtils.resolveClassName(name, loader))
+			.toList();
 	}
 
 	/**

@@ -95,8 +95,9 @@ final class LockKey {
 	}
 
 	String evaluate(@Nullable Object target, @Nullable Object[] arguments) {
-		MethodBasedEvaluationContext context = new MethodBasedEvaluationContext(
-				new Root(this.method, target, arguments), this.method, arguments, NAMES);
+		Class<?> targetClass = (target != null) ? target.getClass() : this.method.getDeclaringClass();
+		Root root = new Root(this.method, this.method.getName(), target, targetClass, arguments);
+		MethodBasedEvaluationContext context = new MethodBasedEvaluationContext(root, this.method, arguments, NAMES);
 		this.shared.applyDelegatesTo(context);
 		Object key = this.expression.getValue(context);
 		if (key instanceof Enum<?> constant) {
@@ -122,40 +123,9 @@ final class LockKey {
 	 * The {@code #root} object of a key expression. Its properties have the same names as
 	 * in {@code @Cacheable} expressions.
 	 */
-	static final class Root {
-
-		private final Method method;
-
-		private final @Nullable Object target;
-
-		private final @Nullable Object[] arguments;
-
-		Root(Method method, @Nullable Object target, @Nullable Object[] arguments) {
-			this.method = method;
-			this.target = target;
-			this.arguments = arguments;
-		}
-
-		public Method getMethod() {
-			return this.method;
-		}
-
-		public String getMethodName() {
-			return this.method.getName();
-		}
-
-		public @Nullable Object getTarget() {
-			return this.target;
-		}
-
-		public Class<?> getTargetClass() {
-			return (this.target != null) ? this.target.getClass() : this.method.getDeclaringClass();
-		}
-
-		public @Nullable Object[] getArgs() {
-			return this.arguments;
-		}
-
+	@SuppressWarnings("ArrayRecordComponent") // Roots are never compared.
+	record Root(Method method, String methodName, @Nullable Object target, Class<?> targetClass,
+			@Nullable Object[] args) {
 	}
 
 }

@@ -10,6 +10,8 @@ import org.jspecify.annotations.Nullable;
 import reactor.util.context.Context;
 import reactor.util.context.ContextView;
 
+import com.google.errorprone.annotations.concurrent.GuardedBy;
+
 /**
  * One running call of a reactive or suspending locked method. Scopes are stored in the
  * Reactor context, which Kotlin propagates through coroutines, so that nested calls can
@@ -25,6 +27,7 @@ final class LockScope {
 
 	private final String name;
 
+	@GuardedBy("this")
 	private CompletableFuture<?> nestedCalls = CompletableFuture.completedFuture(true);
 
 	private volatile boolean closed;

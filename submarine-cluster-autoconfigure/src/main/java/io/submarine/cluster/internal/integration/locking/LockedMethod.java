@@ -28,6 +28,7 @@ import org.springframework.core.annotation.MergedAnnotations;
 import org.springframework.core.annotation.MergedAnnotations.SearchStrategy;
 import org.springframework.format.annotation.DurationFormat;
 import org.springframework.format.datetime.standard.DurationFormatterUtils;
+import org.springframework.util.Assert;
 import org.springframework.util.ClassUtils;
 
 /**
@@ -108,12 +109,9 @@ final class LockedMethod {
 	private static void checkModifiers(Method method, Class<?> type) {
 		int forbidden = method.getModifiers() & (Modifier.PRIVATE | Modifier.FINAL | Modifier.STATIC);
 		String kotlin = KotlinDetector.isKotlinType(type) ? ", or use the kotlin-spring compiler plugin" : "";
-		if (forbidden != 0) {
-			throw new IllegalArgumentException(
-					("The method is %s, so a proxy cannot intercept it to acquire the lock. Change the "
-							+ "method's modifiers%s.")
-						.formatted(Modifier.toString(forbidden), kotlin));
-		}
+		Assert.isTrue(forbidden == 0,
+				() -> "The method is %s, so a proxy cannot intercept it to acquire the lock. Change the method's modifiers%s."
+					.formatted(Modifier.toString(forbidden), kotlin));
 		if ((method.getModifiers() & (Modifier.PUBLIC | Modifier.PROTECTED)) == 0
 				&& !method.getDeclaringClass().getPackageName().equals(type.getPackageName())) {
 			throw new IllegalArgumentException(
@@ -121,11 +119,9 @@ final class LockedMethod {
 							+ "cannot intercept it to acquire the lock. Make the method protected or public.")
 						.formatted(type.getName()));
 		}
-		if (Modifier.isFinal(type.getModifiers()) && !Proxy.isProxyClass(type)) {
-			throw new IllegalArgumentException(
-					"The bean's class is final or a record, so a proxy cannot intercept the method to "
-							+ "acquire the lock. Use a non-final class" + kotlin + ".");
-		}
+		Assert.isTrue(!Modifier.isFinal(type.getModifiers()) || Proxy.isProxyClass(type),
+				"The bean's class is final or a record, so a proxy cannot intercept the method to "
+						+ "acquire the lock. Use a non-final class" + kotlin + ".");
 	}
 
 	private static void checkSingleLock(Method method) {
@@ -135,20 +131,15 @@ final class LockedMethod {
 			.map(MergedAnnotation::synthesize)
 			.distinct()
 			.count();
-		if (locks > 1) {
-			throw new IllegalArgumentException(("The method's annotations declare %s locks, but a method can acquire "
-					+ "only one. Move each additional lock to a method of a different bean.")
-				.formatted(locks));
-		}
+		Assert.isTrue(locks <= 1, () -> ("The method's annotations declare %s locks, but a method can acquire "
+				+ "only one. Move each additional lock to a method of a different bean.")
+			.formatted(locks));
 	}
 
 	private static void checkResult(Method method) {
 		boolean suspends = KotlinDetector.isSuspendingFunction(method);
-		if (suspends && !AcquiredLocks.isPresent("kotlinx.coroutines.reactor.MonoKt")) {
-			throw new IllegalArgumentException(
-					"The method is a suspending function, which requires kotlinx-coroutines-reactor. Add "
-							+ "that dependency.");
-		}
+		Assert.isTrue(!suspends || AcquiredLocks.isPresent("kotlinx.coroutines.reactor.MonoKt"),
+				"The method is a suspending function, which requires kotlinx-coroutines-reactor. Add that dependency.");
 		MethodParameter returned = new MethodParameter(method, -1);
 		Class<?> result = returned.getParameterType();
 		boolean stage = CompletionStage.class.isAssignableFrom(result);
@@ -184,12 +175,9 @@ final class LockedMethod {
 			throw new IllegalArgumentException(
 					"The %s attribute '%s' is blank or contains an unresolved placeholder.".formatted(attribute, text));
 		}
-		if (resolved.startsWith("#") || resolved.contains("#{")) {
-			throw new IllegalArgumentException(
-					("The %s attribute '%s' looks like a SpEL expression, but only the key attribute supports "
-							+ "expressions.")
-						.formatted(attribute, text));
-		}
+		Assert.isTrue(!resolved.startsWith("#") && !resolved.contains("#{"),
+				() -> "The %s attribute '%s' looks like a SpEL expression, but only the key attribute supports expressions."
+					.formatted(attribute, text));
 		return resolved;
 	}
 
@@ -208,9 +196,8 @@ final class LockedMethod {
 		catch (RuntimeException ex) {
 			throw new IllegalArgumentException(problem, ex);
 		}
-		if (parsed.isNegative() || (!parsed.isZero() && Character.isDigit(text.charAt(text.length() - 1)))) {
-			throw new IllegalArgumentException(problem);
-		}
+		boolean hasUnit = !Character.isDigit(text.charAt(text.length() - 1));
+		Assert.isTrue(parsed.isZero() || (hasUnit && !parsed.isNegative()), problem);
 		return parsed;
 	}
 

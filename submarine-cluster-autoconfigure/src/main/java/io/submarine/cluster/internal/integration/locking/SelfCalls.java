@@ -83,19 +83,16 @@ final class SelfCalls extends ClassVisitor {
 	 * as the lock of the callee. Their keys can then be equal at runtime.
 	 */
 	private boolean mayHoldLock(String caller, Method callee) {
-		Deque<String> pending = new ArrayDeque<>();
-		this.locked.values()
+		Set<String> seen = new HashSet<>();
+		return this.locked.values()
 			.stream()
 			.filter((method) -> lockOf(method).get(0).equals(lockOf(callee).get(0)))
-			.forEach((method) -> pending.add(method.getName()));
-		Set<String> reached = new HashSet<>();
-		while (!pending.isEmpty()) {
-			String next = pending.remove();
-			if (reached.add(next)) {
-				pending.addAll(this.callGraph.getOrDefault(next, List.of()));
-			}
-		}
-		return reached.contains(caller);
+			.anyMatch((method) -> reaches(method.getName(), caller, seen));
+	}
+
+	private boolean reaches(String from, String to, Set<String> seen) {
+		List<String> called = this.callGraph.getOrDefault(from, List.of());
+		return from.equals(to) || (seen.add(from) && called.stream().anyMatch((next) -> reaches(next, to, seen)));
 	}
 
 	@Override

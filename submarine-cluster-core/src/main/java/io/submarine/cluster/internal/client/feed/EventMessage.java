@@ -10,7 +10,7 @@ import io.submarine.cluster.internal.protocol.Publish;
 
 /**
  * A serialized event that is ready to be published. After it has been published, readers
- * of the change feed receive the event as an {@link EventPublished} item.
+ * of the change feed receive the event as an {@link EventPublished}.
  *
  * @param id the ID of the event, which stays the same if the event is published twice
  * @param type the registered name of the event type

@@ -5,15 +5,21 @@ import java.util.LinkedHashMap;
 import java.util.Map;
 
 import io.submarine.cluster.internal.protocol.Event;
+import io.submarine.cluster.internal.protocol.FeedItem;
 
 /**
- * A change feed item that carries a published event.
+ * An event that has been read from the change feed.
  *
  * @param revision the revision at which the event was published
  * @param time the time at which the event was published
  * @param event the published event
  */
-public record EventPublished(long revision, Instant time, Event event) implements FeedItem {
+public record EventPublished(long revision, Instant time, Event event) {
+
+	/** Returns the event of a change feed item that has one. */
+	public static EventPublished of(FeedItem item) {
+		return new EventPublished(item.getRevision(), Instant.ofEpochMilli(item.getTimeMillis()), item.getEvent());
+	}
 
 	/**
 	 * Returns the ID that the publisher assigned to the event.

@@ -1,5 +1,7 @@
 package io.submarine.cluster.internal.client.feed;
 
+import com.google.common.base.Preconditions;
+
 /**
  * A position in the change feed. A cursor is valid on every server of the cluster and
  * remains valid after the reader restarts.
@@ -14,9 +16,7 @@ public record FeedCursor(long history, long nextRevision) {
 	 * @throws IllegalArgumentException if the revision is not positive
 	 */
 	public FeedCursor {
-		if (nextRevision < 1) {
-			throw new IllegalArgumentException("The revision must be positive, but is %s".formatted(nextRevision));
-		}
+		Preconditions.checkArgument(nextRevision > 0, "The revision must be positive, but is %s", nextRevision);
 	}
 
 	/**

@@ -52,8 +52,8 @@ public final class FeedFollower {
 	/**
 	 * Creates a follower without starting it.
 	 * @param what a description of the reader for log and exception messages
-	 * @param executor the executor for the reader. Submitting a task must not block,
-	 * because engine threads submit the tasks
+	 * @param executor the executor for the reader. Engine threads submit the tasks, so
+	 * the executor must neither block nor run a task on the submitting thread
 	 */
 	public FeedFollower(ClusterClient client, String what, Executor executor, Reader reader) {
 		this.client = client;
@@ -136,6 +136,18 @@ public final class FeedFollower {
 		return next;
 	}
 
+	private void execute(Runnable task) {
+		try {
+			this.executor.execute(task);
+		}
+		catch (RejectedExecutionException ex) {
+			if (!this.stopped) {
+				logger.warn("Stopped reading the change feed for {} because its executor rejected a task", this.what);
+			}
+			stop();
+		}
+	}
+
 	private boolean awaitClientStart() {
 		return this.client.atStart(this.what, this::start);
 	}
@@ -164,7 +176,8 @@ public final class FeedFollower {
 		}
 
 		void readAfter(Duration pause) {
-			FeedFollower.this.client.scheduler().schedule(this::readAgain, pause, this::execute);
+			FeedFollower.this.client.scheduler()
+				.schedule(() -> Callbacks.guard(this::read, this::failed), pause, FeedFollower.this::execute);
 		}
 
 		void read() {
@@ -173,43 +186,14 @@ public final class FeedFollower {
 				return;
 			}
 			var unused = FeedFollower.this.reader.read()
-				.whenComplete(Callbacks.logged((found, failure) -> execute(() -> onResponse(found, failure))));
-		}
-
-		private void readAgain() {
-			try {
-				read();
-			}
-			catch (RuntimeException | Error ex) {
-				failed(ex);
-			}
-		}
-
-		private void execute(Runnable task) {
-			try {
-				FeedSubscription.neverOnCaller(FeedFollower.this.executor, FeedFollower.this.client.callbacks())
-					.execute(task);
-			}
-			catch (RejectedExecutionException ex) {
-				if (!isOver()) {
-					logger.warn("Stopped reading the change feed for {} because its executor rejected a task",
-							FeedFollower.this.what);
-				}
-				stop();
-			}
-		}
-
-		private void onResponse(Start start, @Nullable Throwable failure) {
-			if (failure != null) {
-				failed(Callbacks.unwrap(failure));
-				return;
-			}
-			try {
-				follow(start);
-			}
-			catch (Throwable ex) {
-				failed(ex);
-			}
+				.whenComplete(Callbacks.logged((found, failure) -> execute(() -> {
+					if (failure != null) {
+						failed(Callbacks.unwrap(failure));
+					}
+					else {
+						Callbacks.guard(() -> follow(found), this::failed);
+					}
+				})));
 		}
 
 		void follow(Start start) {
@@ -224,9 +208,8 @@ public final class FeedFollower {
 		}
 
 		private void subscribe(FeedCursor cursor) {
-			ClusterClient client = FeedFollower.this.client;
 			FeedSubscription created = new FeedSubscription(cursor, FeedFollower.this.reader, this::subscriptionEnded,
-					FeedFollower.this.executor, client.callbacks());
+					FeedFollower.this::execute);
 			// Store the subscription before starting it. The reader may end this round
 			// while handling the first item, and end() must then be able to close the
 			// subscription.
@@ -235,7 +218,7 @@ public final class FeedFollower {
 				created.close();
 			}
 			else {
-				created.start(client, FeedFollower.this.reader.filter());
+				created.start(FeedFollower.this.client, FeedFollower.this.reader.filter());
 			}
 		}
 

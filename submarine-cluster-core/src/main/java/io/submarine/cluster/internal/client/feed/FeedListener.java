@@ -3,6 +3,7 @@ package io.submarine.cluster.internal.client.feed;
 import java.util.List;
 
 import io.submarine.cluster.FeedGap;
+import io.submarine.cluster.internal.protocol.FeedItem;
 
 /**
  * Callback for the changes that a {@link FeedSubscription} reads. The methods are called
@@ -13,7 +14,8 @@ public interface FeedListener {
 
 	/**
 	 * Called with the changes that a single command made.
-	 * @param items the changes that match the filter, never empty
+	 * @param items the changes that match the filter, never empty. The listener must
+	 * ignore kinds of changes that it does not know, because a newer release can add them
 	 */
 	void onItems(List<FeedItem> items);
 
@@ -44,9 +46,9 @@ public interface FeedListener {
 	void onError(Throwable error, FeedCursor cursor);
 
 	/**
-	 * Called when the subscription has ended because the client stopped or the executor
-	 * rejected a task. No further calls follow. This method is not called after the
-	 * subscription has been closed explicitly.
+	 * Called when the subscription has ended because the client stopped. No further calls
+	 * follow. This method is not called after the subscription has been closed
+	 * explicitly.
 	 * @param cursor the position from which a new subscription can resume
 	 */
 	default void onEnd(FeedCursor cursor) {

@@ -1,21 +1,18 @@
 package io.submarine.cluster.internal.client.feed;
 
-import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.Executor;
-import java.util.concurrent.RejectedExecutionException;
-import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicReference;
 
 import io.submarine.cluster.FeedGap;
 import io.submarine.cluster.internal.client.ClusterClient;
 import io.submarine.cluster.internal.protocol.FeedChunk;
+import io.submarine.cluster.internal.protocol.FeedItem;
 import io.submarine.cluster.internal.protocol.FeedRequest;
 import io.submarine.cluster.internal.protocol.LinkException;
 import io.submarine.cluster.internal.protocol.StreamCall;
 import io.submarine.cluster.internal.protocol.StreamReceiver;
 import io.submarine.cluster.internal.support.concurrent.Loggers;
-import io.submarine.cluster.internal.support.concurrent.Scheduler;
 import io.submarine.cluster.internal.support.concurrent.SerialExecutor;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -28,11 +25,9 @@ import org.slf4j.Logger;
  * The next chunk of changes is requested only after the listener has handled the previous
  * chunk.
  */
-public final class FeedSubscription implements AutoCloseable {
+public final class FeedSubscription implements StreamReceiver<FeedChunk>, AutoCloseable {
 
 	private static final Logger logger = Loggers.get(FeedSubscription.class);
-
-	private static final Duration RETRY = Duration.ofSeconds(2);
 
 	private final FeedListener listener;
 
@@ -40,8 +35,6 @@ public final class FeedSubscription implements AutoCloseable {
 	private final Runnable afterEnd;
 
 	private final Executor executor;
-
-	private final Executor fallback;
 
 	private final AtomicReference<FeedCursor> cursor;
 
@@ -52,8 +45,8 @@ public final class FeedSubscription implements AutoCloseable {
 	private volatile boolean closed;
 
 	/**
-	 * Whether reading has ended because the client stopped or the executor rejected a
-	 * task. The listener is notified through {@code onEnd}.
+	 * Whether reading has ended because the client stopped. The listener is notified
+	 * through {@code onEnd}.
 	 */
 	private volatile boolean ended;
 
@@ -63,45 +56,20 @@ public final class FeedSubscription implements AutoCloseable {
 	 * Creates a subscription without starting it.
 	 * @param cursor the position at which to start reading
 	 * @param listener the listener that receives the changes
-	 * @param executor the executor on which the listener is called
-	 * @param fallback the executor to use if {@code executor} rejects the final
-	 * {@code onEnd} call, or if it runs tasks on the submitting thread, which may be an
-	 * internal thread that must not block
+	 * @param executor the executor on which the listener is called, which must neither
+	 * throw nor run a task on the submitting thread
 	 */
-	FeedSubscription(FeedCursor cursor, FeedListener listener, Runnable afterEnd, Executor executor,
-			Executor fallback) {
+	FeedSubscription(FeedCursor cursor, FeedListener listener, Runnable afterEnd, Executor executor) {
 		this.cursor = new AtomicReference<>(cursor);
 		this.listener = listener;
 		this.afterEnd = afterEnd;
-		this.fallback = fallback;
-		this.executor = new SerialExecutor(neverOnCaller(executor, fallback));
-	}
-
-	/**
-	 * Wraps an executor so that tasks never run on the submitting thread. If the executor
-	 * tries to run a task directly on that thread, the task is passed to the fallback
-	 * executor instead.
-	 */
-	static Executor neverOnCaller(Executor executor, Executor fallback) {
-		return (task) -> {
-			Thread caller = Thread.currentThread();
-			AtomicBoolean submitting = new AtomicBoolean(true);
-			executor.execute(() -> {
-				if (Thread.currentThread() == caller && submitting.get()) {
-					fallback.execute(task);
-				}
-				else {
-					task.run();
-				}
-			});
-			submitting.set(false);
-		};
+		this.executor = new SerialExecutor(executor);
 	}
 
 	void start(ClusterClient client, FeedFilter filter) {
 		FeedRequest request = filter.request(cursor());
-		Receiver receiver = new Receiver(client.scheduler());
-		StreamCall opened = filter.singleKey() ? client.feedOfKey(request, receiver) : client.feed(request, receiver);
+
+		StreamCall opened = filter.singleKey() ? client.feedOfKey(request, this) : client.feed(request, this);
 		this.call = opened;
 		if (isOpen()) {
 			opened.request(1);
@@ -129,8 +97,8 @@ public final class FeedSubscription implements AutoCloseable {
 
 	/**
 	 * Returns whether the listener may still receive changes.
-	 * @return {@code false} if this subscription has been closed, the client has stopped,
-	 * or the executor has rejected a task
+	 * @return {@code false} if this subscription has been closed or the client has
+	 * stopped
 	 */
 	public boolean isOpen() {
 		return !this.closed && !this.ended;
@@ -148,17 +116,13 @@ public final class FeedSubscription implements AutoCloseable {
 	@Override
 	public void close() {
 		this.closed = true;
-		cancel();
-	}
-
-	private void cancel() {
 		StreamCall opened = this.call;
 		if (opened != null) {
 			opened.cancel();
 		}
 	}
 
-	private void handle(FeedChunk chunk, List<List<FeedItem>> commands) {
+	private void handle(FeedChunk chunk) {
 		long history = (chunk.getHistory() != 0) ? chunk.getHistory() : cursor().history();
 		if (isOpen() && chunk.hasGap()) {
 			FeedGap gap = new FeedGap(chunk.getGap().getFromRevision(), chunk.getGap().getToRevision(),
@@ -175,12 +139,15 @@ public final class FeedSubscription implements AutoCloseable {
 				this.cursor.set(after);
 			}
 		}
-		for (List<FeedItem> items : commands) {
-			if (!isOpen()) {
-				return;
+		int first = 0;
+		for (int end = 1; end <= chunk.getItemsCount() && isOpen(); end++) {
+			FeedItem last = chunk.getItems(end - 1);
+			if (!last.getMore() || end == chunk.getItemsCount()) {
+				List<FeedItem> ofCommand = chunk.getItemsList().subList(first, end);
+				call(() -> this.listener.onItems(ofCommand));
+				this.cursor.set(FeedCursor.after(last.getRevision()).in(history));
+				first = end;
 			}
-			call(() -> this.listener.onItems(items));
-			this.cursor.set(FeedCursor.after(items.get(items.size() - 1).revision()).in(history));
 		}
 		StreamCall opened = this.call;
 		if (isOpen() && opened != null) {
@@ -207,80 +174,25 @@ public final class FeedSubscription implements AutoCloseable {
 		}
 	}
 
-	private void end(Executor lastCall) {
-		if (!isOpen()) {
-			return;
-		}
+	@Override
+	public void onNext(FeedChunk chunk) {
+		this.executor.execute(() -> handle(chunk));
+	}
+
+	@Override
+	public void onEnd() {
 		this.ended = true;
-		cancel();
-		Runnable last = () -> {
+		this.executor.execute(() -> {
 			if (!this.closed) {
 				call(() -> this.listener.onEnd(cursor()));
 				call(this.afterEnd);
 			}
-		};
-		try {
-			lastCall.execute(last);
-		}
-		catch (RejectedExecutionException ex) {
-			this.fallback.execute(last);
-		}
+		});
 	}
 
-	private final class Receiver implements StreamReceiver<FeedChunk> {
-
-		private final Scheduler scheduler;
-
-		Receiver(Scheduler scheduler) {
-			this.scheduler = scheduler;
-		}
-
-		/**
-		 * Decodes and handles a chunk. A failure, typically an exhausted heap, is
-		 * retried, because the next chunk is requested only after this one has been
-		 * handled.
-		 */
-		private void decode(FeedChunk chunk) {
-			if (!isOpen()) {
-				return;
-			}
-			List<List<FeedItem>> commands;
-			try {
-				commands = FeedDecoder.commands(chunk.getItemsList());
-			}
-			catch (RuntimeException | Error ex) {
-				this.scheduler.schedule(() -> onNext(chunk), RETRY, Runnable::run);
-				logger.error("Failed to decode the change feed at {}. No changes are delivered until a retry succeeds.",
-						cursor(), ex);
-				return;
-			}
-			handle(chunk, commands);
-		}
-
-		@Override
-		public void onNext(FeedChunk chunk) {
-			try {
-				FeedSubscription.this.executor.execute(() -> decode(chunk));
-			}
-			catch (RejectedExecutionException ex) {
-				if (isOpen()) {
-					logger.warn("Stopped reading the change feed at {} because the listener's executor rejected a task",
-							cursor());
-				}
-				end(FeedSubscription.this.fallback);
-			}
-		}
-
-		@Override
-		public void onEnd() {
-			end(FeedSubscription.this.executor);
-		}
-
-		@Override
-		public void onFailure(LinkException failure) {
-			end(FeedSubscription.this.executor);
-		}
-
+	@Override
+	public void onFailure(LinkException failure) {
+		onEnd();
 	}
 
 }

@@ -4,6 +4,8 @@ import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicLong;
 
+import org.jspecify.annotations.Nullable;
+
 import io.submarine.cluster.internal.client.ClusterClient;
 import io.submarine.cluster.internal.protocol.LinkException;
 import io.submarine.cluster.internal.protocol.Query;
@@ -33,11 +35,7 @@ public final class ListMemory {
 
 	public CompletableFuture<QueryReply> read(ClusterClient client, String what, Query query, Duration timeout) {
 		CompletableFuture<Boolean> ended = new CompletableFuture<>();
-		PrefixReader reader = new PrefixReader(client.scheduler(), client::query, (request, pages) -> {
-			StreamCall scan = client.scan(request, new CountingReceiver(this, pages, ended));
-			var unused = ended.thenRun(scan::cancel);
-			return scan;
-		});
+		PrefixReader reader = new PrefixReader(client, client::query, (page) -> count(page, ended));
 		CompletableFuture<QueryReply> result = new CompletableFuture<>();
 		var unused = reader.read(what, query, timeout).whenComplete((reply, failure) -> {
 			// The memory is released first, because the caller may list again at once.
@@ -47,33 +45,20 @@ public final class ListMemory {
 		return result;
 	}
 
-	private record CountingReceiver(ListMemory memory, StreamReceiver<ScanPage> target,
-			CompletableFuture<Boolean> ended) implements StreamReceiver<ScanPage> {
-
-		@Override
-		public void onNext(ScanPage page) {
-			long bytes = page.getSerializedSize() + (long) ENTRY_BYTES * page.getEntriesCount();
-			long total = this.memory.used.addAndGet(bytes);
-			var unused = this.ended.thenRun(() -> this.memory.used.addAndGet(-bytes));
-			if (total <= this.memory.maxBytes) {
-				this.target.onNext(page);
-				return;
-			}
-			onFailure(new LinkException(("the lists that this instance is reading exceed the limit of %s bytes (an "
-					+ "eighth of the maximum heap size, -Xmx). Read the entries in pages with ReadOptions.limit().")
-				.formatted(this.memory.maxBytes), true, null));
+	/**
+	 * Counts a page until its list has ended, and returns a message if the limit is
+	 * exceeded.
+	 */
+	private @Nullable String count(ScanPage page, CompletableFuture<?> ended) {
+		long bytes = page.getSerializedSize() + (long) ENTRY_BYTES * page.getEntriesCount();
+		long total = this.used.addAndGet(bytes);
+		var unused = ended.thenRun(() -> this.used.addAndGet(-bytes));
+		if (total <= this.maxBytes) {
+			return null;
 		}
-
-		@Override
-		public void onEnd() {
-			this.target.onEnd();
-		}
-
-		@Override
-		public void onFailure(LinkException failure) {
-			this.target.onFailure(failure);
-		}
-
+		return ("the lists that this instance is reading exceed the limit of %s bytes (an eighth of the maximum "
+				+ "heap size, -Xmx). Read the entries in pages with ReadOptions.limit().")
+			.formatted(this.maxBytes);
 	}
 
 }

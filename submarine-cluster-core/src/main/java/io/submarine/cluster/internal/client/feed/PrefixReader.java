@@ -3,6 +3,7 @@ package io.submarine.cluster.internal.client.feed;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.BiFunction;
+import java.util.function.Function;
 
 import io.submarine.cluster.ReadFailedException;
 import io.submarine.cluster.internal.client.ClusterClient;
@@ -23,12 +24,16 @@ import org.jspecify.annotations.Nullable;
  * revision, without blocking a thread. The reader first tries a single query. If the
  * result does not fit into one response, it falls back to a scan, which streams the
  * result in pages.
+ *
+ * @param client the client that performs the scan
+ * @param queries sends the initial query
+ * @param objection returns the reason why a page must not be kept, which fails the read,
+ * or {@code null} to keep the page
  */
-public record PrefixReader(Scheduler scheduler, QuerySender queries,
-		BiFunction<ScanRequest, StreamReceiver<ScanPage>, StreamCall> scans) {
+public record PrefixReader(ClusterClient client, QuerySender queries, Function<ScanPage, @Nullable String> objection) {
 
 	public PrefixReader(ClusterClient client) {
-		this(client.scheduler(), client::query, client::scan);
+		this(client, client::query, (page) -> null);
 	}
 
 	/**
@@ -41,7 +46,7 @@ public record PrefixReader(Scheduler scheduler, QuerySender queries,
 	 * size
 	 */
 	public CompletableFuture<QueryReply> read(String what, Query query, Duration timeout) {
-		long deadline = this.scheduler.clock().nanoTime() + timeout.toNanos();
+		long deadline = this.client.scheduler().clock().nanoTime() + timeout.toNanos();
 		// With the maximum limit, the server returns either all entries or, if they do
 		// not fit into one response, none. This avoids transferring entries that the
 		// scan would read again.
@@ -82,7 +87,7 @@ public record PrefixReader(Scheduler scheduler, QuerySender queries,
 
 		private final CompletableFuture<QueryReply> result;
 
-		private volatile @Nullable StreamCall pages;
+		private volatile StreamCall pages = StreamCall.ENDED;
 
 		Scan(String what, Query query, QueryReply first, CompletableFuture<QueryReply> result) {
 			this.what = what;
@@ -92,26 +97,28 @@ public record PrefixReader(Scheduler scheduler, QuerySender queries,
 		}
 
 		void begin(long deadline) {
-			StreamCall opened = PrefixReader.this.scans.apply(ScanRequest.newBuilder()
+			this.pages = PrefixReader.this.client.scan(ScanRequest.newBuilder()
 				.setMembers(this.query.hasMembers())
 				.setPrefix(this.query.hasMembers() ? this.query.getMembers().getPrefix()
 						: this.query.getList().getPrefix())
 				.setConsistency(this.query.getConsistency())
 				.setMinRevision(this.query.getMinRevision())
 				.build(), this);
-			this.pages = opened;
-			Scheduler timer = PrefixReader.this.scheduler;
-			Loop.Task end = timer.schedule(() -> {
-				if (fail("the timeout expired before all entries were received", null)) {
-					opened.cancel();
-				}
-			}, Duration.ofNanos(Math.max(1_000_000, deadline - timer.clock().nanoTime())), Runnable::run);
+
+			Scheduler timer = PrefixReader.this.client.scheduler();
+			Loop.Task end = timer.schedule(() -> fail("the timeout expired before all entries were received", null),
+					Duration.ofNanos(Math.max(1_000_000, deadline - timer.clock().nanoTime())), Runnable::run);
 			var unused = this.result.whenComplete((found, failure) -> end.cancel());
-			opened.request(1);
+			this.pages.request(1);
 		}
 
 		@Override
 		public void onNext(ScanPage page) {
+			String objection = PrefixReader.this.objection.apply(page);
+			if (objection != null) {
+				fail(objection, null);
+				return;
+			}
 			// The data may have been replaced since the initial query.
 			this.all.setRevision(page.getRevision()).setHistory(page.getHistory());
 			if (this.query.hasMembers()) {
@@ -120,10 +127,7 @@ public record PrefixReader(Scheduler scheduler, QuerySender queries,
 			else {
 				this.all.getListBuilder().addAllEntries(page.getEntriesList());
 			}
-			StreamCall opened = this.pages;
-			if (opened != null) {
-				opened.request(1);
-			}
+			this.pages.request(1);
 		}
 
 		@Override
@@ -136,8 +140,10 @@ public record PrefixReader(Scheduler scheduler, QuerySender queries,
 			fail(failure.getMessage(), failure);
 		}
 
-		private boolean fail(@Nullable String why, @Nullable Throwable cause) {
-			return this.result.completeExceptionally(new ReadFailedException(this.what + " failed: " + why, cause));
+		private void fail(@Nullable String why, @Nullable Throwable cause) {
+			if (this.result.completeExceptionally(new ReadFailedException(this.what + " failed: " + why, cause))) {
+				this.pages.cancel();
+			}
 		}
 
 	}

@@ -1,7 +1,7 @@
 /**
  * Reads the change feed, which is the ordered sequence of all changes in a cluster. Each
  * entry change, published event and member change is a
- * {@link io.submarine.cluster.internal.client.feed.FeedItem} with a unique revision.
+ * {@link io.submarine.cluster.internal.protocol.FeedItem} with a unique revision.
  * <p>
  * Start reading at {@link io.submarine.cluster.internal.client.feed.FeedFollower}.
  * Watches, event listeners, locks and the member directory use it to follow the change

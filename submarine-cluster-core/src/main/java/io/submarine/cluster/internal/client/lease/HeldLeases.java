@@ -6,6 +6,8 @@ import java.util.Set;
 
 import io.submarine.cluster.internal.client.lease.LeaseKeeper.Loss;
 
+import com.google.errorprone.annotations.concurrent.GuardedBy;
+
 /**
  * Tracks the leases that a cluster client revokes when it stops, so that other instances
  * do not have to wait for those leases to expire. The client creates a new object each
@@ -15,8 +17,10 @@ public final class HeldLeases {
 
 	// A LeaseKeeper calls this class while holding its own monitor. To avoid a deadlock,
 	// never call a LeaseKeeper while holding this object's monitor.
+	@GuardedBy("this")
 	private final Set<LeaseKeeper> held = new LinkedHashSet<>();
 
+	@GuardedBy("this")
 	private boolean stopped;
 
 	/**

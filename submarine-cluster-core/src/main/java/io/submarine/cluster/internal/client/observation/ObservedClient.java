@@ -165,24 +165,18 @@ public final class ObservedClient {
 	}
 
 	/**
-	 * Observes an asynchronous call. The observation is stopped when a
+	 * Observes an asynchronous call. The observation starts first, because the tracer
+	 * injects its headers at that point. The observation is stopped when a
 	 * {@code ReplyReader} reads the returned future.
 	 */
 	private <R> CompletableFuture<R> observe(Observation observation, Supplier<CompletableFuture<R>> call,
 			ToLongFunction<R> revision) {
-		return new ObservedReply<>(start(observation, call),
-				(answer, failure) -> end(observation, (failure == null) ? revision.applyAsLong(answer) : 0, failure),
-				(task) -> this.client.callbacks().execute(task));
-	}
-
-	/**
-	 * Starts the observation and then makes the call. The order matters because the
-	 * tracer injects its headers when the observation starts.
-	 */
-	private static <R> R start(Observation observation, Supplier<R> call) {
 		observation.start();
 		try {
-			return call.get();
+			return new ObservedReply<>(
+					call.get(), (answer, failure) -> end(observation,
+							(failure == null) ? revision.applyAsLong(answer) : 0, failure),
+					(task) -> this.client.callbacks().execute(task));
 		}
 		catch (RuntimeException ex) {
 			end(observation, 0, ex);

@@ -73,9 +73,8 @@ public final class RetryQueue {
 	 */
 	public CompletableFuture<Long> enqueue(String what, Operation change, boolean replaceable) {
 		Submission submission = new Submission(what, change, replaceable);
-		this.queue.add(submission);
-		for (CompletableFuture<Long> dropped = this.queue
-			.dropOldestResult(submission); dropped != null; dropped = this.queue.dropOldestResult(submission)) {
+		CompletableFuture<Long> dropped = this.queue.add(submission);
+		if (dropped != null) {
 			dropped.completeExceptionally(new NotAppliedException(Reason.QUEUE_FULL,
 					("%s was not applied: newer submissions for the same key have replaced it, and the number "
 							+ "of replaced submissions that are waiting for a result exceeds the limit of %s")

@@ -2,6 +2,8 @@ package io.submarine.cluster.internal.client.retry;
 
 import java.time.Duration;
 
+import com.google.common.base.Preconditions;
+
 /**
  * The settings of a retry queue.
  *
@@ -25,17 +27,10 @@ public record RetryQueueSettings(int maxSubmissions, long maxBytes, Duration dra
 	 * @throws IllegalArgumentException if a value is out of range
 	 */
 	public RetryQueueSettings {
-		if (maxSubmissions < 1) {
-			throw new IllegalArgumentException(
-					"'maxSubmissions' must be positive, but is %s".formatted(maxSubmissions));
-		}
-		if (maxBytes < 1) {
-			throw new IllegalArgumentException("'maxSubmissionSize' must be positive, but is %s".formatted(maxBytes));
-		}
-		if (drainTimeout.isNegative()) {
-			throw new IllegalArgumentException(
-					"'drainTimeout' must not be negative, but is %s".formatted(drainTimeout));
-		}
+		Preconditions.checkArgument(maxSubmissions > 0, "'maxSubmissions' must be positive, but is %s", maxSubmissions);
+		Preconditions.checkArgument(maxBytes > 0, "'maxSubmissionSize' must be positive, but is %s", maxBytes);
+		Preconditions.checkArgument(!drainTimeout.isNegative(), "'drainTimeout' must not be negative, but is %s",
+				drainTimeout);
 	}
 
 }

@@ -2,6 +2,7 @@ package io.submarine.cluster.internal.client.retry;
 
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.LinkedHashSet;
@@ -12,6 +13,9 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
 
+import com.google.common.collect.HashMultiset;
+import com.google.common.collect.Multiset;
+import com.google.errorprone.annotations.concurrent.GuardedBy;
 import io.submarine.cluster.NotAppliedException;
 import io.submarine.cluster.NotAppliedException.Reason;
 import io.submarine.cluster.internal.client.retry.QueuedWrite.DirectWrite;
@@ -22,8 +26,8 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * An ordered queue of the submissions that are not committed yet, interleaved with the
- * direct writes that must not overtake them. All state is guarded by this object's
- * monitor. No callbacks or other external code run while the monitor is held.
+ * direct writes that must not overtake them. No callbacks or other external code run
+ * while this object's monitor is held.
  */
 final class SubmissionQueue {
 
@@ -35,37 +39,45 @@ final class SubmissionQueue {
 
 	private final Clock clock;
 
+	@GuardedBy("this")
 	private final Set<QueuedWrite> waiting = new LinkedHashSet<>();
 
+	@GuardedBy("this")
 	private final Set<QueuedWrite> inFlight = new LinkedHashSet<>();
 
 	/**
 	 * The waiting submissions that may still be replaced by a newer submission, by key.
 	 */
+	@GuardedBy("this")
 	private final Map<String, Submission> replaceable = new HashMap<>();
 
 	/**
-	 * The number of submissions per key, including both waiting submissions and those in
+	 * The keys of all submissions, including both waiting submissions and those in
 	 * flight.
 	 */
-	private final Map<String, Integer> counts = new HashMap<>();
+	@GuardedBy("this")
+	private final Multiset<String> counts = HashMultiset.create();
 
-	private int depth;
-
+	@GuardedBy("this")
 	private long bytes;
 
+	@GuardedBy("this")
 	private int directWrites;
 
 	/**
 	 * The number of futures that belong to replaced submissions and are waiting for the
 	 * outcome of a newer submission.
 	 */
+	@GuardedBy("this")
 	private int replaced;
 
+	@GuardedBy("this")
 	private long rejected;
 
+	@GuardedBy("this")
 	private boolean committing;
 
+	@GuardedBy("this")
 	private boolean closed;
 
 	private volatile boolean empty = true;
@@ -85,45 +97,35 @@ final class SubmissionQueue {
 
 	/**
 	 * Adds a submission. If it replaces a waiting submission for the same key, the
-	 * futures of the replaced submission complete together with the new submission.
+	 * futures of the replaced submission complete together with the new submission. The
+	 * number of such futures is limited, because a caller that keeps submitting to the
+	 * same key during an outage would otherwise exhaust the heap.
+	 * @return the future of a replaced submission that the caller must fail, or
+	 * {@code null} if the limit is not exceeded
 	 * @throws NotAppliedException if the queue is closed or a limit would be exceeded, in
 	 * which case nothing is added or replaced
 	 */
-	synchronized void add(Submission submission) {
+	synchronized @Nullable CompletableFuture<Long> add(Submission submission) {
 		if (this.closed) {
 			throw new NotAppliedException(Reason.SERVER_UNAVAILABLE,
 					"%s was not applied: the cluster client is shutting down".formatted(submission.what), null);
 		}
-		checkLimits(submission, replacedBy(submission));
-		append(submission);
-	}
-
-	/**
-	 * Removes the oldest future attached to the given submission if the queue holds too
-	 * many futures of replaced submissions. Without this limit, a caller that keeps
-	 * submitting to the same key during an outage would exhaust the heap.
-	 * @return the removed future, which the caller must fail, or {@code null} if no
-	 * future has to be removed
-	 */
-	synchronized @Nullable CompletableFuture<Long> dropOldestResult(Submission submission) {
-		if (this.replaced <= this.settings.maxSubmissions() || submission.results.size() == 1
-				|| !this.waiting.contains(submission)) {
+		Submission older = submission.replaceable ? this.replaceable.get(submission.key) : null;
+		checkLimits(submission, older);
+		append(submission, older);
+		if (this.replaced <= this.settings.maxSubmissions()) {
 			return null;
 		}
 		this.replaced--;
 		this.rejected++;
-		return submission.results.poll();
+		return submission.results.remove();
 	}
 
-	private @Nullable Submission replacedBy(Submission submission) {
-		return submission.replaceable ? this.replaceable.get(submission.key) : null;
-	}
-
-	private void checkLimits(Submission submission, @Nullable Submission older) {
+	private synchronized void checkLimits(Submission submission, @Nullable Submission older) {
 		long waitingBytes = this.bytes - ((older != null) ? older.bytes() : 0);
 		String full = null;
-		if (older == null && this.depth >= this.settings.maxSubmissions()) {
-			full = "the retry queue already holds %s submissions, and the limit is %s".formatted(this.depth,
+		if (older == null && this.counts.size() >= this.settings.maxSubmissions()) {
+			full = "the retry queue already holds %s submissions, and the limit is %s".formatted(this.counts.size(),
 					this.settings.maxSubmissions());
 		}
 		else if (waitingBytes + submission.bytes() > this.settings.maxBytes()) {
@@ -139,9 +141,8 @@ final class SubmissionQueue {
 		}
 	}
 
-	private void append(Submission submission) {
+	private synchronized void append(Submission submission, @Nullable Submission older) {
 		submission.submittedAt = this.clock.nanoTime();
-		Submission older = replacedBy(submission);
 		if (older != null) {
 			this.waiting.remove(older);
 			subtract(older);
@@ -149,10 +150,10 @@ final class SubmissionQueue {
 			submission.results = older.results;
 		}
 		this.waiting.add(submission);
-		this.depth++;
+
 		this.bytes += submission.bytes();
 		this.replaced += submission.results.size() - 1;
-		this.counts.merge(submission.key, 1, Integer::sum);
+		this.counts.add(submission.key);
 		if (submission.replaceable) {
 			this.replaceable.put(submission.key, submission);
 		}
@@ -162,11 +163,11 @@ final class SubmissionQueue {
 		this.empty = false;
 	}
 
-	private void subtract(Submission submission) {
-		this.depth--;
+	private synchronized void subtract(Submission submission) {
+
 		this.bytes -= submission.bytes();
 		this.replaced -= submission.results.size() - 1;
-		this.counts.computeIfPresent(submission.key, (key, count) -> (count > 1) ? count - 1 : null);
+		this.counts.remove(submission.key);
 		this.replaceable.remove(submission.key, submission);
 	}
 
@@ -178,7 +179,7 @@ final class SubmissionQueue {
 	 */
 	synchronized boolean addIfBlocked(DirectWrite write) {
 		boolean blocked = !this.closed
-				&& (this.directWrites > 0 || write.keys.stream().anyMatch(this.counts::containsKey));
+				&& (this.directWrites > 0 || !Collections.disjoint(this.counts.elementSet(), write.keys));
 		if (blocked) {
 			this.waiting.add(write);
 			this.directWrites++;
@@ -249,7 +250,7 @@ final class SubmissionQueue {
 		return waited;
 	}
 
-	private void removed(QueuedWrite write) {
+	private synchronized void removed(QueuedWrite write) {
 		if (write instanceof Submission submission) {
 			subtract(submission);
 		}
@@ -266,7 +267,7 @@ final class SubmissionQueue {
 		return List.copyOf(this.waiting);
 	}
 
-	private Stream<Submission> inOrder() {
+	private synchronized Stream<Submission> inOrder() {
 		return Stream.concat(this.inFlight.stream(), this.waiting.stream())
 			.filter(Submission.class::isInstance)
 			.map(Submission.class::cast);
@@ -275,7 +276,8 @@ final class SubmissionQueue {
 	synchronized RetryQueueView view(long retried) {
 		long now = this.clock.nanoTime();
 		long oldest = inOrder().findFirst().map((submission) -> submission.submittedAt).orElse(now);
-		return new RetryQueueView(this.depth, this.bytes, Duration.ofNanos(now - oldest), this.rejected, retried);
+		return new RetryQueueView(this.counts.size(), this.bytes, Duration.ofNanos(now - oldest), this.rejected,
+				retried);
 	}
 
 	/** Rejects further submissions. */

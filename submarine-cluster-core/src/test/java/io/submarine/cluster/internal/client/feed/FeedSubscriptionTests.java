@@ -3,6 +3,7 @@ package io.submarine.cluster.internal.client.feed;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.RejectedExecutionException;
@@ -16,6 +17,7 @@ import io.submarine.cluster.internal.client.StateMachineClient;
 import io.submarine.cluster.internal.protocol.Command;
 import io.submarine.cluster.internal.protocol.Delete;
 import io.submarine.cluster.internal.protocol.FeedChunk;
+import io.submarine.cluster.internal.protocol.FeedItem;
 import io.submarine.cluster.internal.protocol.Operation;
 import io.submarine.cluster.internal.protocol.Put;
 import io.submarine.cluster.internal.protocol.Query;
@@ -34,7 +36,9 @@ import static org.mockito.ArgumentMatchers.any;
 import static org.mockito.BDDMockito.given;
 import static org.mockito.Mockito.doThrow;
 import static org.mockito.Mockito.mock;
+import static org.mockito.Mockito.never;
 import static org.mockito.Mockito.spy;
+import static org.mockito.Mockito.verify;
 
 class FeedSubscriptionTests {
 
@@ -65,21 +69,20 @@ class FeedSubscriptionTests {
 	}
 
 	@Test
-	void chunkThatCannotBeDecodedIsRetried() {
-		SimulatedScheduler time = new SimulatedScheduler();
-		FeedChunk chunk = spy(FeedChunk.newBuilder().setReadTo(7).build());
-		doThrow(new OutOfMemoryError("of the test")).doCallRealMethod().when(chunk).getItemsList();
+	void itemsAreGroupedByTheCommandThatProducedThem() {
+		FeedChunk.Builder chunk = FeedChunk.newBuilder().setReadTo(7);
+		chunk.addItemsBuilder().setRevision(1).setMore(true);
+		chunk.addItemsBuilder().setRevision(2);
+		chunk.addItemsBuilder().setRevision(3);
+		chunk.addItemsBuilder().setRevision(4).setMore(true);
 		ClusterClient client = mock(ClusterClient.class);
-		given(client.scheduler()).willReturn(time);
-		given(client.feed(any(), any())).willAnswer((call) -> {
-			call.<StreamReceiver<FeedChunk>>getArgument(1).onNext(chunk);
-			return mock(StreamCall.class);
-		});
-		Loop loop = time.newLoop("listener");
-		FeedSubscription subscription = new FeedSubscription(FeedCursor.from(1), new Recorder(), () -> {
-		}, loop, loop);
+		given(client.feed(any(), any())).willReturn(StreamCall.ENDED);
+		Recorder recorder = new Recorder();
+		FeedSubscription subscription = new FeedSubscription(FeedCursor.from(1), recorder, () -> {
+		}, Runnable::run);
 		subscription.start(client, ALL);
-		time.advance(Duration.ofMinutes(1));
+		subscription.onNext(chunk.build());
+		assertThat(recorder.batches).containsExactly(List.of(1L, 2L), List.of(3L), List.of(4L));
 		assertThat(subscription.cursor().nextRevision()).isEqualTo(8);
 	}
 
@@ -180,7 +183,7 @@ class FeedSubscriptionTests {
 			@Override
 			public void onItems(List<FeedItem> items) {
 				super.onItems(items);
-				if (items.get(0).revision() == 2) {
+				if (items.get(0).getRevision() == 2) {
 					throw new AssertionError("second");
 				}
 			}
@@ -261,20 +264,20 @@ class FeedSubscriptionTests {
 	}
 
 	@Test
-	void subscriptionClosesWhenItsExecutorRejectsATask() {
+	void followerStopsWhenItsExecutorRejectsATask() {
 		put("a", 1);
-		Recorder recorder = new Recorder();
+		FeedFollower.Reader listener = mock(FeedFollower.Reader.class);
+		given(listener.filter()).willReturn(ALL);
+		given(listener.read()).willReturn(CompletableFuture.completedFuture(() -> FeedCursor.from(1)));
 		AtomicInteger tasks = new AtomicInteger();
-		FeedSubscription subscription = this.reader.subscribe(ALL, FeedCursor.from(1), recorder, (task) -> {
+		FeedFollower follower = new FeedFollower(this.client, "the test", (task) -> {
 			tasks.incrementAndGet();
 			throw new RejectedExecutionException("full");
-		});
-		await().until(() -> !recorder.ends.isEmpty());
-		assertThat(subscription.isOpen()).isFalse();
-		assertThat(recorder.items).isEmpty();
+		}, listener);
+		follower.startAndWait();
+		await().until(() -> follower.isStopped() && this.client.openFeeds() == 0);
 		assertThat(tasks).hasValue(1);
-		assertThat(recorder.ends).containsExactly(FeedCursor.from(1));
-		assertThat(recorder.threads).noneMatch(StateMachineClient.ENGINE::equals);
+		verify(listener, never()).onItems(any());
 	}
 
 	@Test
@@ -334,7 +337,7 @@ class FeedSubscriptionTests {
 		public void onItems(List<FeedItem> newItems) {
 			this.threads.add(Thread.currentThread().getName());
 			this.items.addAll(newItems);
-			this.batches.add(newItems.stream().map(FeedItem::revision).toList());
+			this.batches.add(newItems.stream().map(FeedItem::getRevision).toList());
 		}
 
 		@Override
@@ -357,7 +360,7 @@ class FeedSubscriptionTests {
 
 		List<Long> revisions() {
 			List<Long> revisions = new ArrayList<>();
-			this.items.forEach((item) -> revisions.add(item.revision()));
+			this.items.forEach((item) -> revisions.add(item.getRevision()));
 			return revisions;
 		}
 

@@ -10,12 +10,8 @@ import io.submarine.cluster.internal.client.ClusterClient;
 public record Subscriptions(ClusterClient client) {
 
 	public FeedSubscription subscribe(FeedFilter filter, FeedCursor cursor, FeedListener listener) {
-		return subscribe(filter, cursor, listener, this.client.watchers());
-	}
-
-	public FeedSubscription subscribe(FeedFilter filter, FeedCursor cursor, FeedListener listener, Executor executor) {
 		FeedSubscription subscription = new FeedSubscription(cursor, listener, () -> {
-		}, executor, this.client.callbacks());
+		}, this.client.watchers());
 		subscription.start(this.client, filter);
 		return subscription;
 	}
