@@ -113,8 +113,7 @@ public final class RaftSettings {
 		if (!before.equals(fixedOptions(options))) {
 			throw new ServerStartException(Problem.NODE_REFUSED,
 					"a ClusterCustomizer must not change JRaft's options fsm, serviceFactory, initialConf, logUri, "
-							+ "raftMetaUri and snapshotUri",
-					null);
+							+ "raftMetaUri and snapshotUri");
 		}
 	}
 

@@ -1,8 +1,6 @@
 package io.submarine.cluster.internal.server.storage;
 
 import java.io.IOException;
-import java.nio.ByteBuffer;
-import java.nio.charset.CharacterCodingException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
@@ -59,10 +57,11 @@ public final class CheckedProperties {
 	}
 
 	static Map<String, String> decode(Path file, byte[] content) {
-		String text = text(file, content);
+		// Bytes that are not valid UTF-8 change the text, and so fail the checksum.
+		String text = new String(content, StandardCharsets.UTF_8);
 		int last = text.lastIndexOf(CHECKSUM + "=");
 		if (last < 0 || !text.substring(last).equals(CHECKSUM + "=" + checksum(text.substring(0, last)) + "\n")) {
-			throw ServerStartException.corrupt(file, "is corrupt: the checksum does not match the content", null);
+			throw ServerStartException.corrupt(file, "is corrupt: the checksum does not match the content");
 		}
 		Map<String, String> properties = new LinkedHashMap<>();
 		for (String line : text.substring(0, last).lines().toList()) {
@@ -72,15 +71,6 @@ public final class CheckedProperties {
 			}
 		}
 		return properties;
-	}
-
-	private static String text(Path file, byte[] content) {
-		try {
-			return StandardCharsets.UTF_8.newDecoder().decode(ByteBuffer.wrap(content)).toString();
-		}
-		catch (CharacterCodingException ex) {
-			throw ServerStartException.corrupt(file, "is corrupt: the content is not valid UTF-8 text", ex);
-		}
 	}
 
 	private static String checksum(String text) {

@@ -11,14 +11,15 @@ import java.util.function.Supplier;
 
 import com.alipay.sofa.jraft.entity.RaftOutter.SnapshotMeta;
 import com.alipay.sofa.jraft.error.RaftError;
-import com.alipay.sofa.jraft.option.NodeOptions;
 import com.alipay.sofa.jraft.option.RaftOptions;
 import com.alipay.sofa.jraft.option.SnapshotCopierOptions;
+import com.alipay.sofa.jraft.storage.SnapshotThrottle;
 import com.alipay.sofa.jraft.storage.snapshot.SnapshotCopier;
 import com.alipay.sofa.jraft.storage.snapshot.SnapshotReader;
 import com.alipay.sofa.jraft.storage.snapshot.SnapshotWriter;
 import com.alipay.sofa.jraft.storage.snapshot.local.LocalSnapshotStorage;
 import com.alipay.sofa.jraft.storage.snapshot.local.LocalSnapshotWriter;
+import com.alipay.sofa.jraft.util.Endpoint;
 import io.submarine.cluster.internal.support.concurrent.Loggers;
 import io.submarine.cluster.internal.support.file.DurableFile;
 import io.submarine.cluster.internal.support.file.RetryingFiles;
@@ -51,6 +52,8 @@ final class CheckedSnapshotStorage extends LocalSnapshotStorage {
 
 	private final RaftOptions options;
 
+	private final @Nullable SnapshotThrottle throttle;
+
 	private final Path snapshots;
 
 	private final Path temporary;
@@ -69,13 +72,12 @@ final class CheckedSnapshotStorage extends LocalSnapshotStorage {
 	 */
 	private volatile @Nullable SnapshotReader retained;
 
-	CheckedSnapshotStorage(NodeOptions options) {
-		this(Path.of(options.getSnapshotUri()), options.getRaftOptions());
-	}
+	private volatile @Nullable Endpoint address;
 
-	CheckedSnapshotStorage(Path snapshots, RaftOptions options) {
+	CheckedSnapshotStorage(Path snapshots, RaftOptions options, @Nullable SnapshotThrottle throttle) {
 		super(snapshots.toString(), snapshots.resolve(TEMPORARY).toString(), options);
 		this.options = options;
+		this.throttle = throttle;
 		this.snapshots = snapshots;
 		this.temporary = snapshots.resolve(TEMPORARY);
 	}
@@ -99,7 +101,29 @@ final class CheckedSnapshotStorage extends LocalSnapshotStorage {
 
 	@Override
 	public @Nullable SnapshotReader open() {
-		return (getLastSnapshotIndex() != 0) ? retry("open the newest snapshot", super::open) : null;
+		return (getLastSnapshotIndex() != 0) ? retry("open the newest snapshot", this::tryOpen) : null;
+	}
+
+	private @Nullable SnapshotReader tryOpen() {
+		SnapshotReader opened = super.open();
+		if (opened == null) {
+			return null;
+		}
+		// The new reader takes over the reference that keeps JRaft from deleting the
+		// snapshot, so only one of the two readers is ever closed.
+		SnapshotReader reader = new ChunkedSnapshotReader(this, this.throttle, this.address, this.options,
+				opened.getPath());
+		if (!reader.init(null)) {
+			reader.shutdown();
+			return null;
+		}
+		return reader;
+	}
+
+	@Override
+	public void setServerAddr(Endpoint server) {
+		super.setServerAddr(server);
+		this.address = server;
 	}
 
 	/**

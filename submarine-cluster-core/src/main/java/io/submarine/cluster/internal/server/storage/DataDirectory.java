@@ -58,9 +58,7 @@ public final class DataDirectory implements AutoCloseable {
 
 	private volatile boolean hasData;
 
-	private volatile long lastIndex;
-
-	private volatile long lastTerm;
+	private volatile LogId endAtCheck = new LogId();
 
 	/**
 	 * The identity that {@link #change} last read or wrote, cached to avoid reading the
@@ -88,22 +86,17 @@ public final class DataDirectory implements AutoCloseable {
 							.formatted(free, minFree),
 						null);
 			}
-			LockFile lock = lock(root);
+			LockFile lock = LockFile.tryLock(root, "lock");
+			if (lock == null) {
+				throw new ServerStartException(Problem.DIRECTORY_LOCKED,
+						"data directory %s is in use by another server".formatted(root));
+			}
 			OwnerOnly.restrictTree(root);
 			return new DataDirectory(root, lock);
 		}
 		catch (IOException ex) {
 			throw ServerStartException.directoryUnusable(root, "writing to the directory failed with " + ex, ex);
 		}
-	}
-
-	private static LockFile lock(Path root) throws IOException {
-		LockFile lock = LockFile.tryLock(root, "lock");
-		if (lock == null) {
-			throw new ServerStartException(Problem.DIRECTORY_LOCKED,
-					"data directory %s is in use by another server".formatted(root), null);
-		}
-		return lock;
 	}
 
 	/**
@@ -203,26 +196,22 @@ public final class DataDirectory implements AutoCloseable {
 		RaftMetaFile vote = RaftMetaFile.read(metaDirectory());
 		if (vote.serverId() != identity.id()) {
 			throw ServerStartException.corrupt(voteFile, "belongs to the server with ID %s, but %s contains the ID %s"
-				.formatted(vote.serverId(), identityFile, identity.id()), null);
+				.formatted(vote.serverId(), identityFile, identity.id()));
 		}
 		RaftLog log = log();
 		this.hasData = hasLog();
 		if (this.hasData && identity.dataSet() == 0) {
 			throw ServerStartException.corrupt(identityFile,
 					"describes a server that has no data, but %s or %s contains data".formatted(logDirectory(),
-							snapshotDirectory()),
-					null);
+							snapshotDirectory()));
 		}
 		LogId snapshot = snapshots.check(snapshotDirectory(), log.firstIndex(), identity.dataSet());
-		LogId end = log.endAfter(snapshot);
-		this.lastIndex = end.getIndex();
-		this.lastTerm = end.getTerm();
+		this.endAtCheck = log.endAfter(snapshot);
 		long term = Math.max(snapshot.getTerm(), log.lastTerm());
 		if (vote.term() < term) {
 			throw ServerStartException.corrupt(voteFile,
 					"is out of date: the file contains term %s, but the Raft log or the snapshot has reached term %s"
-						.formatted(vote.term(), term),
-					null);
+						.formatted(vote.term(), term));
 		}
 		this.markers.load(this.hasData);
 	}
@@ -238,8 +227,7 @@ public final class DataDirectory implements AutoCloseable {
 		}
 		if (used != null) {
 			throw ServerStartException.corrupt(this.root.resolve(IdentityFile.NAME),
-					"is missing, but %s shows that this server has already been part of a cluster".formatted(used),
-					null);
+					"is missing, but %s shows that this server has already been part of a cluster".formatted(used));
 		}
 		// An interrupted first startup may have left an empty log with a different
 		// server ID.
@@ -269,7 +257,7 @@ public final class DataDirectory implements AutoCloseable {
 
 	private RaftLog openLog(int serverId, boolean create) {
 		if (!Files.isDirectory(logDirectory())) {
-			throw ServerStartException.corrupt(logDirectory(), "is missing, so the Raft log is lost", null);
+			throw ServerStartException.corrupt(logDirectory(), "is missing, so the Raft log is lost");
 		}
 		try {
 			RaftLog opened = RaftLog.open(new DiskLogDirectory(logDirectory()), serverId, create, RaftLog.FILE_BYTES);
@@ -369,13 +357,14 @@ public final class DataDirectory implements AutoCloseable {
 	 */
 	public void replace(IdentityFile identity, @Nullable ClusterState state) {
 		boolean hadData = this.hasData;
-		Path old = replaceFiles(identity, state);
-		if (hadData) {
-			logKept(old);
-			return;
-		}
 		try {
-			RetryingFiles.deleteRecursively(old);
+			Path old = replaceFiles(identity, state);
+			if (hadData) {
+				logKept(old);
+			}
+			else {
+				RetryingFiles.deleteRecursively(old);
+			}
 		}
 		catch (IOException ex) {
 			throw ServerStartException.directoryUnusable(this.root, "writing to the directory failed with " + ex, ex);
@@ -386,19 +375,14 @@ public final class DataDirectory implements AutoCloseable {
 	 * Replaces all files of the server and returns the directory to which the old files
 	 * were moved.
 	 */
-	private synchronized Path replaceFiles(IdentityFile identity, @Nullable ClusterState state) {
+	private synchronized Path replaceFiles(IdentityFile identity, @Nullable ClusterState state) throws IOException {
 		requireLocked();
-		try {
-			DataReplacement.prepare(this.root, identity, state);
-			closeLog();
-			this.log = null;
-			Path old = Objects.requireNonNull(DataReplacement.complete(this.root));
-			this.hasData = state != null;
-			return old;
-		}
-		catch (IOException ex) {
-			throw ServerStartException.directoryUnusable(this.root, "writing to the directory failed with " + ex, ex);
-		}
+		DataReplacement.prepare(this.root, identity, state);
+		closeLog();
+		this.log = null;
+		Path old = Objects.requireNonNull(DataReplacement.complete(this.root));
+		this.hasData = state != null;
+		return old;
 	}
 
 	/**
@@ -426,14 +410,12 @@ public final class DataDirectory implements AutoCloseable {
 	 * {@link #check}.
 	 */
 	public long lastIndex() {
-		return this.lastIndex;
+		return this.endAtCheck.getIndex();
 	}
 
-	/**
-	 * Returns the term that belongs to {@link #lastIndex()}.
-	 */
-	public long lastTerm() {
-		return this.lastTerm;
+	/** Returns the ID of the log entry at {@link #lastIndex()}. */
+	LogId lastId() {
+		return this.endAtCheck;
 	}
 
 	/**

@@ -11,6 +11,7 @@ import io.submarine.cluster.internal.support.file.DurableFile;
 import io.submarine.cluster.internal.support.file.FileSync;
 import io.submarine.cluster.internal.support.file.RetryingFiles;
 import org.jspecify.annotations.Nullable;
+import org.springframework.asm.Handle;
 
 /**
  * Provides access to the Raft log directory on a real file system.
@@ -116,17 +117,10 @@ record DiskLogDirectory(Path folder) implements LogDirectory {
 
 		@Override
 		public synchronized void close() throws IOException {
-			try (this.reader) {
-				try {
-					if (this.writer != null) {
-						this.writer.close();
-					}
-				}
-				finally {
-					if (this.sync != null) {
-						this.sync.close();
-					}
-				}
+			RandomAccessFile openWriter = this.writer;
+			FileSync openSync = this.sync;
+			try (this.reader; openWriter; openSync) {
+				// Closes each one that was opened, even if closing another one fails.
 			}
 		}
 

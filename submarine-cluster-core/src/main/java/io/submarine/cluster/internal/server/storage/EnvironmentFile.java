@@ -36,8 +36,7 @@ public final class EnvironmentFile {
 			throw new ServerStartException(Problem.WRONG_ENVIRONMENT,
 					"%s records that the data belongs to the environment '%s', but this instance %s".formatted(file,
 							stored, (configured != null) ? "is configured for '%s'".formatted(configured)
-									: "has no environment configured"),
-					null);
+									: "has no environment configured"));
 		}
 	}
 

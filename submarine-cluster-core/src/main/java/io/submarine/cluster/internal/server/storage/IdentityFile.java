@@ -1,14 +1,13 @@
 package io.submarine.cluster.internal.server.storage;
 
 import java.io.IOException;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Collection;
 import java.util.Collections;
+import java.util.Comparator;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
 import java.util.concurrent.ThreadLocalRandom;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
@@ -50,7 +49,7 @@ public record IdentityFile(String cluster, ServerAddress server, int id, long da
 	 * The property that marks a directory of an earlier release's database mode, which
 	 * can only be restored.
 	 */
-	private static final String DATABASE_MODE = "database-mode";
+	static final String DATABASE_MODE = "database-mode";
 
 	/**
 	 * The format version of the whole data directory. Increase it when older releases
@@ -148,20 +147,12 @@ public record IdentityFile(String cluster, ServerAddress server, int id, long da
 			// on a machine whose clock was ahead.
 			begun = Math.max(begun, replaced + ThreadLocalRandom.current().nextInt(1, 1 << RANDOM_BITS));
 		}
-		return onlyVoterOf(begun);
-	}
-
-	/**
-	 * Returns a copy of this identity as the only voter of the given new data set.
-	 */
-	IdentityFile onlyVoterOf(long created) {
-		return new IdentityFile(this.cluster, this.server, this.id, created, this.replaces, List.of(peer()), false);
+		return new IdentityFile(this.cluster, this.server, this.id, begun, this.replaces, List.of(peer()), false);
 	}
 
 	public IdentityFile withVoters(Collection<PeerId> changed) {
 		return new IdentityFile(this.cluster, this.server, this.id, this.dataSet, this.replaces,
-				changed.stream().sorted((first, second) -> first.toString().compareTo(second.toString())).toList(),
-				this.removed);
+				changed.stream().sorted(Comparator.comparing(PeerId::toString)).toList(), this.removed);
 	}
 
 	public IdentityFile withRemoved(boolean changed) {
@@ -206,22 +197,11 @@ public record IdentityFile(String cluster, ServerAddress server, int id, long da
 		}
 	}
 
-	/**
-	 * Returns the unparsed properties of the file if it exists and belongs to a server of
-	 * a server list. Unlike {@link #read}, this method loads no JRaft classes.
-	 */
-	static Optional<Map<String, String>> propertiesOfListedServer(Path file) {
-		return Optional.of(file)
-			.filter(Files::exists)
-			.map(CheckedProperties::read)
-			.filter((properties) -> !properties.containsKey(DATABASE_MODE));
-	}
-
 	private static Stream<String> split(String servers) {
 		return Stream.of(servers.split(",")).filter((server) -> !server.isEmpty());
 	}
 
-	private static PeerId voter(String text) {
+	static PeerId voter(String text) {
 		PeerId peer = new PeerId();
 		if (!peer.parse(text)) {
 			throw new IllegalArgumentException("'%s' is not a valid peer ID for a voter".formatted(text));
@@ -255,8 +235,7 @@ public record IdentityFile(String cluster, ServerAddress server, int id, long da
 		if (databaseMode != configuredDatabaseMode) {
 			throw new ServerStartException(Problem.OTHER_MODE,
 					"%s records that the data was written with %s, but submarine.server.addr now specifies %s"
-						.formatted(file, describeMode(databaseMode), describeMode(configuredDatabaseMode)),
-					null);
+						.formatted(file, describeMode(databaseMode), describeMode(configuredDatabaseMode)));
 		}
 	}
 
@@ -275,16 +254,14 @@ public record IdentityFile(String cluster, ServerAddress server, int id, long da
 			throw new ServerStartException(Problem.ALL_ADDRESSES_CHANGED,
 					("%s records that the data belongs to server %s in a cluster of the servers %s, but this "
 							+ "server is %s and the configured server list %s contains none of those servers")
-						.formatted(file, this.server, PeerIds.addresses(this.voters), self, listed),
-					null);
+						.formatted(file, this.server, PeerIds.addresses(this.voters), self, listed));
 		}
 		if (!this.server.equals(self)) {
 			throw (isOnlyVoter() && !listed.contains(this.server))
 					? new ServerStartException(Problem.MOVED_AND_GROWN,
 							("%s records that the data belongs to the single server %s, but this server is configured "
 									+ "with the new address %s and the server list %s")
-								.formatted(file, this.server, self, listed),
-							null)
+								.formatted(file, this.server, self, listed))
 					: ServerStartException.wrongIdentity(file, "server address", this.server.toString(),
 							self.toString());
 		}
@@ -292,15 +269,13 @@ public record IdentityFile(String cluster, ServerAddress server, int id, long da
 			throw new ServerStartException(Problem.NOT_JOINED_YET,
 					("%s records that this server was joining a cluster and is not a voter yet, but the "
 							+ "configured server list contains no other server")
-						.formatted(file),
-					null);
+						.formatted(file));
 		}
 		if (isVoter() && Collections.disjoint(listed, PeerIds.addresses(this.voters))) {
 			throw new ServerStartException(Problem.NO_VOTER_LISTED,
 					("%s records that the cluster consists of the servers %s, but the configured server list "
 							+ "%s contains none of those servers")
-						.formatted(file, PeerIds.addresses(this.voters), listed),
-					null);
+						.formatted(file, PeerIds.addresses(this.voters), listed));
 		}
 	}
 

@@ -6,7 +6,7 @@ import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.StringJoiner;
+import java.util.stream.Collectors;
 
 /**
  * The control file, which lists the files that make up the Raft log. It is replaced
@@ -53,14 +53,11 @@ record LogControl(int serverId, long firstIndex, List<Part> files) {
 	 * returns.
 	 */
 	void write(LogDirectory folder) throws IOException {
-		StringJoiner parts = new StringJoiner(",");
-		for (Part file : this.files) {
-			parts.add(file.number + ":" + file.end);
-		}
 		Map<String, String> properties = new LinkedHashMap<>();
 		properties.put("server-id", Integer.toString(this.serverId));
 		properties.put("first-index", Long.toString(this.firstIndex));
-		properties.put("files", parts.toString());
+		properties.put("files",
+				this.files.stream().map((file) -> file.number + ":" + file.end).collect(Collectors.joining(",")));
 		byte[] content = CheckedProperties.encode(properties);
 		folder.delete(NEW);
 		try (LogDirectory.Handle file = folder.create(NEW)) {

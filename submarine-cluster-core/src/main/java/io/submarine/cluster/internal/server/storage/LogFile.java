@@ -223,7 +223,7 @@ final class LogFile implements Closeable {
 
 	ServerStartException corrupt(String problem) {
 		return ServerStartException.corrupt(this.folder.path(name(this.number)),
-				problem + ", so Raft log entries have been lost", null);
+				problem + ", so Raft log entries have been lost");
 	}
 
 	@Override

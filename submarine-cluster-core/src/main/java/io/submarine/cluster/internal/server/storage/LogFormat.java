@@ -7,7 +7,8 @@ import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Random;
-import java.util.StringJoiner;
+import java.util.stream.Collectors;
+import java.util.stream.LongStream;
 import java.util.zip.CRC32C;
 
 import com.alipay.sofa.jraft.JRaftUtils;
@@ -47,22 +48,15 @@ final class LogFormat {
 
 	private static final int ENTRY_HEADER = 25;
 
-	private static final long[] MASK = mask();
+	/**
+	 * The XOR mask. The algorithm of {@link Random} is part of the Java specification, so
+	 * every JVM generates the same mask from this seed.
+	 */
+	private static final long[] MASK = LongStream.generate(new Random(0x5375626d6172696eL)::nextLong)
+		.limit(512)
+		.toArray();
 
 	private LogFormat() {
-	}
-
-	/**
-	 * Generates the XOR mask from a fixed seed. The algorithm of {@link Random} is part
-	 * of the Java specification, so every JVM generates the same mask.
-	 */
-	private static long[] mask() {
-		Random random = new Random(0x5375626d6172696eL);
-		long[] mask = new long[512];
-		for (int i = 0; i < mask.length; i++) {
-			mask[i] = random.nextLong();
-		}
-		return mask;
 	}
 
 	/**
@@ -181,11 +175,7 @@ final class LogFormat {
 	}
 
 	private static String line(@Nullable List<PeerId> peers) {
-		StringJoiner line = new StringJoiner(",");
-		for (PeerId peer : (peers != null) ? peers : List.<PeerId>of()) {
-			line.add(peer.toString());
-		}
-		return line.toString();
+		return (peers != null) ? peers.stream().map(PeerId::toString).collect(Collectors.joining(",")) : "";
 	}
 
 	/**

@@ -52,8 +52,7 @@ public final class Markers {
 		if (Files.exists(file)) {
 			throw new ServerStartException(Problem.DIVERGED,
 					"the marker file %s records that the state of this server differs from the state of the majority"
-						.formatted(file),
-					null);
+						.formatted(file));
 		}
 	}
 

@@ -22,8 +22,7 @@ public final class OldDirectory {
 	 * compare these IDs to choose the most complete directory to restore.
 	 */
 	public static LogId end(Path root, String cluster) {
-		return read(root, cluster, false,
-				(identity, directory, snapshots) -> new LogId(directory.lastIndex(), directory.lastTerm()));
+		return read(root, cluster, false, (identity, directory, snapshots) -> directory.lastId());
 	}
 
 	/**
@@ -32,8 +31,7 @@ public final class OldDirectory {
 	 * instead of with a server list
 	 */
 	public static ClusterState state(Path root, String cluster, boolean databaseMode) {
-		return read(root, cluster, databaseMode,
-				(identity, opened, snapshots) -> LogReplay.read(identity, opened, snapshots));
+		return read(root, cluster, databaseMode, LogReplay::read);
 	}
 
 	private static <T> T read(Path root, String cluster, boolean databaseMode, Reader<T> reader) {

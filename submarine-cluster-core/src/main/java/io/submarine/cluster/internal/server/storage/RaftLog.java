@@ -255,13 +255,12 @@ final class RaftLog implements Closeable {
 		if (control.serverId() != this.serverId) {
 			throw ServerStartException.corrupt(this.folder.path(LogControl.NAME),
 					"belongs to the server with ID %s, but this server has the ID %s".formatted(control.serverId(),
-							this.serverId),
-					null);
+							this.serverId));
 		}
 		Part noted = names.contains(LogEnd.NAME) ? LogEnd.read(this.folder, this.serverId) : new Part(0, 0);
 		if (control.files().stream().allMatch((part) -> part.number() < noted.number())) {
 			throw ServerStartException.corrupt(this.folder.path(LogControl.NAME),
-					"is out of date: it does not list the newer Raft log file " + LogFile.name(noted.number()), null);
+					"is out of date: it does not list the newer Raft log file " + LogFile.name(noted.number()));
 		}
 		for (Part part : control.files()) {
 			if (!names.contains(LogFile.name(part.number()))) {
@@ -305,7 +304,7 @@ final class RaftLog implements Closeable {
 	}
 
 	private ServerStartException missing(String name) {
-		return ServerStartException.corrupt(this.folder.path(name), "is missing, so the Raft log is incomplete", null);
+		return ServerStartException.corrupt(this.folder.path(name), "is missing, so the Raft log is incomplete");
 	}
 
 	/**

@@ -40,18 +40,15 @@ public record RaftMetaFile(int serverId, long term, PeerId votedFor) {
 	public static RaftMetaFile read(Path directory) {
 		Path file = directory.resolve(NAME);
 		Map<String, String> properties = CheckedProperties.read(file);
-		PeerId votedFor = new PeerId();
 		try {
-			if (votedFor.parse(properties.getOrDefault("voted-for", ""))) {
-				return new RaftMetaFile(Integer.parseInt(properties.getOrDefault("server-id", "")),
-						Long.parseLong(properties.getOrDefault("term", "")), votedFor);
-			}
+			return new RaftMetaFile(Integer.parseInt(properties.getOrDefault("server-id", "")),
+					Long.parseLong(properties.getOrDefault("term", "")),
+					IdentityFile.voter(properties.getOrDefault("voted-for", "")));
 		}
 		catch (IllegalArgumentException ex) {
 			throw ServerStartException.corrupt(file,
 					"is corrupt: the server ID or the term is not a number, or the vote is not a valid address", ex);
 		}
-		throw ServerStartException.corrupt(file, "is corrupt: the vote is not a valid address", null);
 	}
 
 	static RaftMetaFile first(int serverId) {

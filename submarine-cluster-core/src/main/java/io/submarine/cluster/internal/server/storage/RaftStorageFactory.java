@@ -1,5 +1,6 @@
 package io.submarine.cluster.internal.server.storage;
 
+import java.nio.file.Path;
 import java.util.Objects;
 import java.util.function.LongConsumer;
 import java.util.function.LongSupplier;
@@ -53,7 +54,8 @@ public final class RaftStorageFactory extends DefaultJRaftServiceFactory {
 
 	@Override
 	public SnapshotStorage createSnapshotStorage(NodeOptions options) {
-		return new CheckedSnapshotStorage(options);
+		return new CheckedSnapshotStorage(Path.of(options.getSnapshotUri()), options.getRaftOptions(),
+				options.getSnapshotThrottle());
 	}
 
 	/**

@@ -25,9 +25,17 @@ public final class ServerStartException extends ClusterStartException {
 
 	private volatile String cluster = "";
 
+	public ServerStartException(Problem problem, String message) {
+		this(problem, message, null);
+	}
+
 	public ServerStartException(Problem problem, String message, @Nullable Throwable cause) {
 		super(message, problem.action, cause);
 		this.problem = problem;
+	}
+
+	static ServerStartException corrupt(Path file, String problem) {
+		return corrupt(file, problem, null);
 	}
 
 	static ServerStartException corrupt(Path file, String problem, @Nullable Throwable cause) {
@@ -42,8 +50,7 @@ public final class ServerStartException extends ClusterStartException {
 	static ServerStartException wrongIdentity(Path file, String what, String stored, String configured) {
 		return new ServerStartException(Problem.WRONG_IDENTITY,
 				"%s records the %s '%s' for the stored data, but this server uses '%s'".formatted(file, what, stored,
-						configured),
-				null);
+						configured));
 	}
 
 	/**

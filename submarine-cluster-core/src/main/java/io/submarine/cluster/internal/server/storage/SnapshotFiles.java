@@ -168,8 +168,7 @@ public final class SnapshotFiles {
 			if (firstIndex > 1) {
 				throw ServerStartException.corrupt(snapshots,
 						"contains no snapshot, but the Raft log starts at index %s, so the earlier data is missing"
-							.formatted(firstIndex),
-						null);
+							.formatted(firstIndex));
 			}
 			return new LogId();
 		}
@@ -177,8 +176,7 @@ public final class SnapshotFiles {
 		if (index(newest) + 1 < firstIndex) {
 			throw ServerStartException.corrupt(newest,
 					"is too old for the Raft log, which starts at index %s, so the log entries in between are missing"
-						.formatted(firstIndex),
-					null);
+						.formatted(firstIndex));
 		}
 		this.checked.put(newest.toAbsolutePath().normalize(), load(newest, manifest));
 		return lastIncluded(manifest.description());
@@ -211,8 +209,7 @@ public final class SnapshotFiles {
 		try (CheckedInputStream in = new CheckedInputStream(RetryingFiles.newInputStream(file), newChecksum())) {
 			in.transferTo(OutputStream.nullOutputStream());
 			if (in.getChecksum().getValue() != manifest.stateChecksum()) {
-				throw ServerStartException.corrupt(file, "does not match the checksum in the snapshot's manifest",
-						null);
+				throw ServerStartException.corrupt(file, "does not match the checksum in the snapshot's manifest");
 			}
 		}
 		catch (IOException ex) {
@@ -236,7 +233,7 @@ public final class SnapshotFiles {
 			ClusterState state = SnapshotReader.read(in, this.cluster, this.newestLevel);
 			if (checksum.getValue() != manifest.stateChecksum()) {
 				throw ServerStartException.corrupt(file, "belongs to another snapshot: its checksum does not match "
-						+ folder.resolve(SnapshotManifest.NAME), null);
+						+ folder.resolve(SnapshotManifest.NAME));
 			}
 			this.bytes = Files.size(file);
 			return state;

@@ -76,16 +76,14 @@ record SnapshotManifest(long dataSet, SnapshotMeta description, long stateChecks
 			throw ServerStartException.corrupt(file,
 					("belongs to another cluster: the snapshot has the data set ID %s, but this server has "
 							+ "the data set ID %s")
-						.formatted(manifest.dataSet, dataSet),
-					null);
+						.formatted(manifest.dataSet, dataSet));
 		}
 		if (manifest.description.getLastIncludedIndex() != SnapshotFiles.index(folder)) {
 			throw ServerStartException.corrupt(file,
 					"belongs to another snapshot: the directory name does not match the recorded log index "
-							+ manifest.description.getLastIncludedIndex(),
-					null);
+							+ manifest.description.getLastIncludedIndex());
 		}
-		return checkDescription(manifest, folder);
+		return manifest.checkDescription(folder);
 	}
 
 	/**
@@ -93,22 +91,22 @@ record SnapshotManifest(long dataSet, SnapshotMeta description, long stateChecks
 	 * directory, so the directory name cannot be checked.
 	 */
 	static SnapshotManifest readCopy(Path folder) {
-		return checkDescription(parse(folder.resolve(NAME)), folder);
+		return parse(folder.resolve(NAME)).checkDescription(folder);
 	}
 
-	private static SnapshotManifest checkDescription(SnapshotManifest manifest, Path folder) {
-		Path file = folder.resolve(NAME);
+	private SnapshotManifest checkDescription(Path folder) {
 		Path description = folder.resolve(Snapshot.JRAFT_SNAPSHOT_META_FILE);
 		try (InputStream in = RetryingFiles.newInputStream(description)) {
-			if (!manifest.agreesWith(ByteBuffer.wrap(in.readNBytes(MAX_DESCRIPTION_BYTES)))) {
-				throw ServerStartException.corrupt(description, "is corrupt: the content does not match " + file, null);
+			if (!agreesWith(ByteBuffer.wrap(in.readNBytes(MAX_DESCRIPTION_BYTES)))) {
+				throw ServerStartException.corrupt(description,
+						"is corrupt: the content does not match " + folder.resolve(NAME));
 			}
 		}
 		catch (IOException ex) {
 			throw ServerStartException.corrupt(description,
 					(ex instanceof NoSuchFileException) ? "is missing" : "cannot be read: " + ex.getMessage(), ex);
 		}
-		return manifest;
+		return this;
 	}
 
 	private static SnapshotManifest parse(Path file) {

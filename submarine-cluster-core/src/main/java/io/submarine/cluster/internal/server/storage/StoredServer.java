@@ -1,5 +1,6 @@
 package io.submarine.cluster.internal.server.storage;
 
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
@@ -27,7 +28,11 @@ public record StoredServer(Path directory, ServerAddress address, List<ServerAdd
 	 */
 	public static Optional<StoredServer> read(Path directory) {
 		Path file = directory.resolve(IdentityFile.NAME);
-		return IdentityFile.propertiesOfListedServer(file).map((properties) -> parse(directory, file, properties));
+		return Optional.of(file)
+			.filter(Files::exists)
+			.map(CheckedProperties::read)
+			.filter((properties) -> !properties.containsKey(IdentityFile.DATABASE_MODE))
+			.map((properties) -> parse(directory, file, properties));
 	}
 
 	private static StoredServer parse(Path directory, Path file, Map<String, String> properties) {

@@ -53,29 +53,21 @@ public final class FileSync implements Closeable {
 	private void force(boolean metadata) throws IOException {
 		boolean interrupted = false;
 		try {
-			while (!tryForce(metadata)) {
-				interrupted |= Thread.interrupted();
-				this.channel = RetryingFiles.openChannel(this.path, this.mode);
+			while (true) {
+				try {
+					this.channel.force(metadata);
+					return;
+				}
+				catch (ClosedByInterruptException ex) {
+					interrupted |= Thread.interrupted();
+					this.channel = RetryingFiles.openChannel(this.path, this.mode);
+				}
 			}
 		}
 		finally {
 			if (interrupted) {
 				Thread.currentThread().interrupt();
 			}
-		}
-	}
-
-	/**
-	 * Attempts the fsync once. Returns {@code false} if an interrupt closed the channel,
-	 * in which case the caller must retry.
-	 */
-	private boolean tryForce(boolean metadata) throws IOException {
-		try {
-			this.channel.force(metadata);
-			return true;
-		}
-		catch (ClosedByInterruptException ex) {
-			return false;
 		}
 	}
 

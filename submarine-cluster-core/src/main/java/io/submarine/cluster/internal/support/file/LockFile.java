@@ -27,8 +27,6 @@ public final class LockFile implements Closeable {
 
 	private final FileChannel channel;
 
-	private boolean closed;
-
 	private LockFile(String property, FileChannel channel) {
 		this.property = property;
 		this.channel = channel;
@@ -75,8 +73,7 @@ public final class LockFile implements Closeable {
 
 	@Override
 	public synchronized void close() throws IOException {
-		if (!this.closed) {
-			this.closed = true;
+		if (isHeld()) {
 			try {
 				this.channel.close();
 			}

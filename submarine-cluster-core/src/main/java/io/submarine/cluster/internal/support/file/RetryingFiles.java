@@ -19,7 +19,11 @@ import java.nio.file.attribute.FileAttribute;
 import java.nio.file.attribute.PosixFilePermissions;
 import java.util.List;
 import java.util.Set;
+import java.util.concurrent.TimeUnit;
+import java.util.function.LongConsumer;
 import java.util.stream.Stream;
+
+import com.google.common.util.concurrent.Uninterruptibles;
 
 /**
  * Opens, creates, renames and deletes files, and waits while another program holds them.
@@ -136,42 +140,29 @@ public final class RetryingFiles {
 	 * @param path the file or directory that another program may hold
 	 */
 	public static <T> T retry(Path path, Operation<T> operation) throws IOException {
-		return retry(path, operation, Thread::sleep);
+		return retry(path, operation, (millis) -> Uninterruptibles.sleepUninterruptibly(millis, TimeUnit.MILLISECONDS));
 	}
 
-	static <T> T retry(Path path, Operation<T> operation, Sleeper sleeper) throws IOException {
-		boolean interrupted = false;
+	static <T> T retry(Path path, Operation<T> operation, LongConsumer sleep) throws IOException {
 		long waited = 0;
-		try {
-			while (true) {
-				try {
-					return operation.run();
+		while (true) {
+			try {
+				return operation.run();
+			}
+			catch (IOException ex) {
+				if (isPosix(path) || !mayBeHeld(path, ex)) {
+					throw ex;
 				}
-				catch (IOException ex) {
-					if (isPosix(path) || !mayBeHeld(path, ex)) {
-						throw ex;
-					}
-					if (waited >= TIMEOUT_MILLIS) {
-						// An enclosing retry does not repeat a plain IOException.
-						throw new IOException(("%s was not accessible for %s seconds (%s). If a virus scanner or "
-								+ "another program holds the file, exclude the data directory from that program")
-							.formatted(path, TIMEOUT_MILLIS / 1_000, ex), ex);
-					}
-				}
-				long pause = Math.min(waited + 10, MAX_PAUSE_MILLIS);
-				try {
-					sleeper.sleep(pause);
-					waited += pause;
-				}
-				catch (InterruptedException ex) {
-					interrupted = true;
+				if (waited >= TIMEOUT_MILLIS) {
+					// An enclosing retry does not repeat a plain IOException.
+					throw new IOException(("%s was not accessible for %s seconds (%s). If a virus scanner or "
+							+ "another program holds the file, exclude the data directory from that program")
+						.formatted(path, TIMEOUT_MILLIS / 1_000, ex), ex);
 				}
 			}
-		}
-		finally {
-			if (interrupted) {
-				Thread.currentThread().interrupt();
-			}
+			long pause = Math.min(waited + 10, MAX_PAUSE_MILLIS);
+			sleep.accept(pause);
+			waited += pause;
 		}
 	}
 
@@ -198,12 +189,6 @@ public final class RetryingFiles {
 	public interface Operation<T> {
 
 		T run() throws IOException;
-
-	}
-
-	interface Sleeper {
-
-		void sleep(long millis) throws InterruptedException;
 
 	}
 

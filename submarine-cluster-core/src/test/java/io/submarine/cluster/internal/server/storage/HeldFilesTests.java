@@ -10,7 +10,7 @@ import java.time.Duration;
 import java.util.concurrent.FutureTask;
 
 import com.alipay.sofa.jraft.entity.RaftOutter.SnapshotMeta;
-import com.alipay.sofa.jraft.option.NodeOptions;
+import com.alipay.sofa.jraft.option.RaftOptions;
 import com.alipay.sofa.jraft.storage.snapshot.Snapshot;
 import com.alipay.sofa.jraft.storage.snapshot.SnapshotWriter;
 import io.submarine.cluster.internal.support.file.DurableFile;
@@ -74,9 +74,7 @@ class HeldFilesTests {
 
 	@Test
 	void snapshotIsWrittenPublishedAndOpened() throws Exception {
-		NodeOptions options = new NodeOptions();
-		options.setSnapshotUri(this.root.toString());
-		CheckedSnapshotStorage storage = new CheckedSnapshotStorage(options);
+		CheckedSnapshotStorage storage = new CheckedSnapshotStorage(this.root, new RaftOptions(), null);
 		whileHeld(file("temp/leftover"), () -> assertThat(storage.init(null)).isTrue());
 		whileHeld(file("temp/leftover"), () -> assertThat(storage.create()).isNotNull());
 
@@ -93,9 +91,7 @@ class HeldFilesTests {
 	/** Wine renames a directory that contains an open file, but not an open directory. */
 	@Test
 	void snapshotIsPublishedAfterAFailedRename() throws Exception {
-		NodeOptions options = new NodeOptions();
-		options.setSnapshotUri(this.root.toString());
-		SnapshotWriter writer = writer(new CheckedSnapshotStorage(options), 1);
+		SnapshotWriter writer = writer(new CheckedSnapshotStorage(this.root, new RaftOptions(), null), 1);
 		try (Closeable held = Files.newDirectoryStream(this.root.resolve("temp"))) {
 			releaseWhenWaiting(held, writer::close);
 		}

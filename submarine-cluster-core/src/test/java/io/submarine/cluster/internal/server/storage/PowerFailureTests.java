@@ -325,7 +325,7 @@ class PowerFailureTests {
 			}
 			this.votes = new RaftMetaFile.Storage(this.directory.metaDirectory());
 			assertThat(this.votes.init(new RaftMetaStorageOptions())).isTrue();
-			this.snapshots = new CheckedSnapshotStorage(this.directory.snapshotDirectory(), new RaftOptions());
+			this.snapshots = new CheckedSnapshotStorage(this.directory.snapshotDirectory(), new RaftOptions(), null);
 			assertThat(this.snapshots.init(null)).isTrue();
 		}
 
@@ -387,7 +387,7 @@ class PowerFailureTests {
 		}
 
 		String describeSnapshot() throws IOException {
-			assertThat(new LogId(this.directory.lastIndex(), this.directory.lastTerm())).isEqualTo(end());
+			assertThat(this.directory.lastId()).isEqualTo(end());
 			return describeData() + ", snapshot " + this.snapshots.getLastSnapshotIndex();
 		}
 

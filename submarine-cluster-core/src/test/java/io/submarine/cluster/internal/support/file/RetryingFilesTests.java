@@ -11,6 +11,7 @@ import java.nio.file.FileSystems;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.util.Map;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.Stream;
 
 import io.submarine.cluster.testing.FoldersThatAreNoFiles;
@@ -83,7 +84,13 @@ class RetryingFilesTests {
 	@Test
 	void interruptIsPreservedAndDoesNotAbortTheOperation() throws IOException {
 		Thread.currentThread().interrupt();
-		assertThat(failFor(100, this.onWindows, new AccessDeniedException("file"))).isEqualTo("done");
+		AtomicInteger attempts = new AtomicInteger();
+		assertThat(RetryingFiles.retry(this.onWindows, () -> {
+			if (attempts.incrementAndGet() == 1) {
+				throw new AccessDeniedException("file");
+			}
+			return "done";
+		})).isEqualTo("done");
 		assertThat(Thread.interrupted()).isTrue();
 	}
 
@@ -102,10 +109,7 @@ class RetryingFilesTests {
 		}, this::sleep);
 	}
 
-	private void sleep(long millis) throws InterruptedException {
-		if (Thread.interrupted()) {
-			throw new InterruptedException();
-		}
+	private void sleep(long millis) {
 		this.slept += millis;
 	}
 
