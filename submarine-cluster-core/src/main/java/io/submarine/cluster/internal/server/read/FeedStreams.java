@@ -4,7 +4,6 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.Objects;
 import java.util.Set;
-import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentSkipListSet;
 import java.util.concurrent.Executor;
 import java.util.concurrent.atomic.AtomicBoolean;
@@ -22,9 +21,8 @@ import io.submarine.cluster.internal.stats.ServerStats;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Manages the change feed streams that are open on this server. A stream that has caught
- * up with the latest revision is parked. When a new state is published, a single task
- * resumes all parked streams.
+ * Manages the change feed streams that are open on this server. When a new state is
+ * published, a single task resumes all of them.
  */
 final class FeedStreams {
 
@@ -42,13 +40,11 @@ final class FeedStreams {
 
 	private final Executor executor;
 
-	private final Set<FeedStream> open = ConcurrentHashMap.newKeySet();
-
 	/**
-	 * The streams that have caught up, from the oldest to the newest. The fixed order
-	 * allows a simulation to be replayed.
+	 * The open streams, from the oldest to the newest. The fixed order allows a
+	 * simulation to be replayed.
 	 */
-	private final Set<FeedStream> parked = new ConcurrentSkipListSet<>(
+	private final Set<FeedStream> open = new ConcurrentSkipListSet<>(
 			Comparator.comparingLong((stream) -> stream.number));
 
 	private final AtomicLong opened = new AtomicLong();
@@ -79,20 +75,17 @@ final class FeedStreams {
 	}
 
 	/**
-	 * Resumes the parked streams. Called after a new state has been published.
+	 * Resumes the streams. Called after a new state has been published.
 	 */
 	void published() {
-		if (!this.parked.isEmpty() && this.waking.compareAndSet(false, true)) {
+		if (!this.open.isEmpty() && this.waking.compareAndSet(false, true)) {
 			this.executor.execute(this::wake);
 		}
 	}
 
 	private void wake() {
 		this.waking.set(false);
-		List.copyOf(this.parked).forEach((stream) -> {
-			this.parked.remove(stream);
-			stream.proceed();
-		});
+		this.open.forEach(FeedStream::proceed);
 	}
 
 	/**
@@ -197,7 +190,6 @@ final class FeedStreams {
 		@Override
 		void closed() {
 			FeedStreams.this.open.remove(this);
-			FeedStreams.this.parked.remove(this);
 		}
 
 		private long lag(ClusterState state) {
@@ -209,8 +201,7 @@ final class FeedStreams {
 			if (!this.begun) {
 				return false;
 			}
-			Replica replica = FeedStreams.this.replica;
-			ClusterState state = replica.state();
+			ClusterState state = FeedStreams.this.replica.state();
 			if (this.sentTo < 0) {
 				FeedChunk first = Objects.requireNonNullElseGet(this.replaced, () -> read(state));
 				this.position = first.getReadTo() + 1;
@@ -219,17 +210,14 @@ final class FeedStreams {
 				return true;
 			}
 			if (state.revision() < this.position) {
-				FeedStreams.this.parked.add(this);
-				// Check the revision again, because a state that was published just
-				// before this stream was parked did not wake it up.
-				return replica.state().revision() >= this.position;
+				return false;
 			}
 			SharedChunks.Shared shared = this.chunks.get(this.filter, this.position, () -> read(state));
-			FeedChunk chunk = shared.chunk;
+			FeedChunk chunk = shared.chunk();
 			this.position = chunk.getReadTo() + 1;
 			if (chunk.getItemsCount() > 0 || chunk.hasGap() || isSilentForTooLong(state, chunk.getReadTo())) {
 				this.sentTo = chunk.getReadTo();
-				send(chunk, shared::encoded);
+				send(chunk, shared.encoded());
 			}
 			return true;
 		}

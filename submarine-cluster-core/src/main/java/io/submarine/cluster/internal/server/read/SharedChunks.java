@@ -3,6 +3,7 @@ package io.submarine.cluster.internal.server.read;
 import java.util.concurrent.atomic.AtomicReferenceArray;
 import java.util.function.Supplier;
 
+import com.google.common.base.Suppliers;
 import com.google.protobuf.ByteString;
 import io.submarine.cluster.internal.protocol.FeedChunk;
 import org.jspecify.annotations.Nullable;
@@ -35,8 +36,9 @@ final class SharedChunks {
 		int slot = Math.floorMod(filter.hashCode() + position, SLOTS);
 		Shared shared = this.slots.get(slot);
 		if (shared == null || shared.position != position || !shared.filter.equals(filter)) {
-			shared = new Shared(filter, position, read.get());
-			if (filter.size() + shared.chunk.getSerializedSize() <= MAX_BYTES) {
+			FeedChunk chunk = read.get();
+			shared = new Shared(filter, position, chunk, Suppliers.memoize(chunk::toByteArray)::get);
+			if (filter.size() + chunk.getSerializedSize() <= MAX_BYTES) {
 				this.slots.set(slot, shared);
 			}
 		}
@@ -45,36 +47,11 @@ final class SharedChunks {
 
 	/**
 	 * A cached chunk, together with the filter and the position for which it was read.
+	 *
+	 * @param encoded serializes the chunk once, when the first reader in another JVM
+	 * needs the bytes
 	 */
-	static final class Shared {
-
-		private final ByteString filter;
-
-		private final long position;
-
-		final FeedChunk chunk;
-
-		private volatile byte @Nullable [] encoded;
-
-		private Shared(ByteString filter, long position, FeedChunk chunk) {
-			this.filter = filter;
-			this.position = position;
-			this.chunk = chunk;
-		}
-
-		/**
-		 * Returns the serialized chunk. The chunk is serialized lazily, because readers
-		 * in the same JVM do not need the bytes.
-		 */
-		byte[] encoded() {
-			byte[] bytes = this.encoded;
-			if (bytes == null) {
-				bytes = this.chunk.toByteArray();
-				this.encoded = bytes;
-			}
-			return bytes;
-		}
-
+	record Shared(ByteString filter, long position, FeedChunk chunk, Supplier<byte[]> encoded) {
 	}
 
 }
