@@ -7,7 +7,6 @@ import java.lang.reflect.Method;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
-import java.util.concurrent.atomic.AtomicBoolean;
 
 import com.alipay.sofa.jraft.Status;
 import com.alipay.sofa.jraft.core.NodeImpl;
@@ -70,23 +69,22 @@ final class DirectApply {
 			return false;
 		}
 		List<Runnable> deferred = new ArrayList<>();
-		AtomicBoolean taken = new AtomicBoolean();
 		DEFERRED.set(deferred);
 		try {
-			node.tryWriteLocked(() -> {
+			return node.tryWriteLocked(() -> {
+				if (!node.isLeader(false) || !api.followersKeepUp(node)) {
+					return false;
+				}
 				try {
-					if (node.isLeader(false) && api.followersKeepUp(node)) {
-						taken.set(true);
-						api.apply(node, task);
-					}
+					api.apply(node, task);
 				}
 				catch (ReflectiveOperationException ex) {
 					node.reportIfError(ex.getCause());
 					logger.error("Failed to append a log entry to the Raft log", ex);
 					deferred.add(() -> task.getDone().run(new Status(RaftError.EINTERNAL, "%s", ex.getCause())));
 				}
-			});
-			return taken.get();
+				return true;
+			}, false);
 		}
 		finally {
 			// Stop deferring first, so that any tasks submitted by the deferred tasks go
@@ -118,12 +116,7 @@ final class DirectApply {
 	 * disk for a lagging follower. The caller must hold the node's lock.
 	 */
 	static boolean hasFollowerBehind(JRaftNode node) {
-		try {
-			return node.isLeader(false) && (API == null || !API.followersKeepUp(node));
-		}
-		catch (ReflectiveOperationException ex) {
-			throw new IllegalStateException(ex);
-		}
+		return node.isLeader(false) && (API == null || !API.followersKeepUp(node));
 	}
 
 	/**
@@ -164,14 +157,19 @@ final class DirectApply {
 		 * Returns whether all log entries that the followers still need are in memory.
 		 * The check includes new servers that are catching up and are not voters yet.
 		 */
-		boolean followersKeepUp(NodeImpl node) throws ReflectiveOperationException {
+		boolean followersKeepUp(NodeImpl node) {
 			long oldest = node.getLastLogIndex() - MAX_BEHIND;
-			for (Object replicator : ((Map<?, ?>) this.replicators.get(this.group.get(node))).values()) {
-				if (Replicator.getNextIndexUnsafe((ThreadId) replicator) <= oldest) {
-					return false;
+			try {
+				for (Object replicator : ((Map<?, ?>) this.replicators.get(this.group.get(node))).values()) {
+					if (Replicator.getNextIndexUnsafe((ThreadId) replicator) <= oldest) {
+						return false;
+					}
 				}
+				return true;
 			}
-			return true;
+			catch (IllegalAccessException ex) {
+				throw new IllegalStateException(ex);
+			}
 		}
 
 		void apply(NodeImpl node, Task task) throws ReflectiveOperationException {

@@ -9,6 +9,7 @@ import java.util.concurrent.locks.ReadWriteLock;
 import java.util.concurrent.locks.ReentrantReadWriteLock;
 import java.util.function.Consumer;
 import java.util.function.LongSupplier;
+import java.util.function.Supplier;
 
 import com.alipay.sofa.jraft.Closure;
 import com.alipay.sofa.jraft.Status;
@@ -175,15 +176,12 @@ final class JRaftNode extends NodeImpl {
 	 * committed configuration. Returns 0 otherwise, or if the node's lock is unavailable.
 	 */
 	long termAsOnlyVoter() {
-		AtomicLong term = new AtomicLong();
-		tryReadLocked(() -> {
+		return tryReadLocked(() -> {
 			RaftStorageFactory present = storage();
-			if (present != null && isLeader(false)
-					&& ReadRules.leadsAlone(getServerId(), present.lastConfiguration(), getLastCommittedIndex())) {
-				term.set(present.term());
-			}
-		});
-		return term.get();
+			return (present != null && isLeader(false)
+					&& ReadRules.leadsAlone(getServerId(), present.lastConfiguration(), getLastCommittedIndex()))
+							? present.term() : 0L;
+		}, 0L);
 	}
 
 	@Override
@@ -313,8 +311,7 @@ final class JRaftNode extends NodeImpl {
 	 */
 	@Override
 	public Message handlePreVoteRequest(RequestVoteRequest request) {
-		this.writeLock.lock();
-		try {
+		return locked(this.writeLock, () -> {
 			RaftStorageFactory present = storage();
 			if (present == null) {
 				return RpcFactoryHelper.responseFactory()
@@ -336,10 +333,7 @@ final class JRaftNode extends NodeImpl {
 				this.yieldedToLowerId = ElectionRules.hasLowerId(request.getServerId(), getServerId());
 			}
 			return RequestVoteResponse.newBuilder().setTerm(term).setGranted(granted).build();
-		}
-		finally {
-			this.writeLock.unlock();
-		}
+		});
 	}
 
 	private Leader leader() {
@@ -360,28 +354,19 @@ final class JRaftNode extends NodeImpl {
 
 	/** A voter that has just started may not have heard from the other servers yet. */
 	private boolean lacksCommittedEntries() {
-		this.readLock.lock();
-		try {
-			return storage() != null && VoteRules.lacksCommittedEntries(getLastLogIndex(), this.committed.getAsLong());
-		}
-		finally {
-			this.readLock.unlock();
-		}
+		return locked(this.readLock, () -> storage() != null
+				&& VoteRules.lacksCommittedEntries(getLastLogIndex(), this.committed.getAsLong()));
 	}
 
 	@Override
 	public Message handleRequestVoteRequest(RequestVoteRequest request) {
-		this.voting.readLock().lock();
-		try {
+		return locked(this.voting.readLock(), () -> {
 			Message response = super.handleRequestVoteRequest(withAcceptedLog(request));
 			if (response instanceof RequestVoteResponse vote && vote.getGranted()) {
 				this.votedNanos = Clock.SYSTEM.nanoTime();
 			}
 			return response;
-		}
-		finally {
-			this.voting.readLock().unlock();
-		}
+		});
 	}
 
 	/**
@@ -392,13 +377,7 @@ final class JRaftNode extends NodeImpl {
 	 */
 	@Override
 	public void shutdown() {
-		boolean locked = false;
-		try {
-			locked = this.voting.writeLock().tryLock(this.electionTimeoutNanos, TimeUnit.NANOSECONDS);
-		}
-		catch (InterruptedException ex) {
-			Thread.currentThread().interrupt();
-		}
+		boolean locked = tryLock(this.voting.writeLock(), this.electionTimeoutNanos);
 		try {
 			super.shutdown();
 		}
@@ -416,18 +395,20 @@ final class JRaftNode extends NodeImpl {
 	 * arrive after this point.
 	 */
 	private RequestVoteRequest withAcceptedLog(RequestVoteRequest request) {
-		RequestVoteRequest.Builder adjusted = request.toBuilder();
-		readLocked(() -> {
+		return locked(this.readLock, () -> {
 			RaftStorageFactory present = storage();
 			if (present != null) {
 				LogSummary own = summarizeLog(present);
 				LogId candidate = lastLogIdOf(request);
 				if (candidate.compareTo(own.lastId()) < 0 && VoteRules.isUpToDate(candidate, getServerId(), own)) {
-					adjusted.setLastLogTerm(own.lastId().getTerm()).setLastLogIndex(own.lastIndex());
+					return request.toBuilder()
+						.setLastLogTerm(own.lastId().getTerm())
+						.setLastLogIndex(own.lastIndex())
+						.build();
 				}
 			}
+			return request;
 		});
-		return adjusted.build();
 	}
 
 	private static LogId lastLogIdOf(RequestVoteRequest request) {
@@ -511,19 +492,13 @@ final class JRaftNode extends NodeImpl {
 	 * @return whether the handler was run
 	 */
 	boolean tryWithoutBlocking(AppendEntriesRequest request, Runnable handler) {
-		if (request.getTerm() != this.followedTerm || !tryLock(this.writeLock)) {
-			return false;
-		}
-		try {
+		return request.getTerm() == this.followedTerm && tryWriteLocked(() -> {
 			if (getNodeState() != State.STATE_FOLLOWER || !AppendRules.continuesLog(request, getLastLogIndex())) {
 				return false;
 			}
 			handler.run();
 			return true;
-		}
-		finally {
-			this.writeLock.unlock();
-		}
+		}, false);
 	}
 
 	@Override
@@ -573,27 +548,28 @@ final class JRaftNode extends NodeImpl {
 	}
 
 	/**
-	 * Runs a read-only task under the node's read lock. Returns {@code false} without
-	 * running the task if the lock cannot be acquired within {@link #LOCK_WAIT_NANOS}.
+	 * Runs a read-only task under the node's read lock, and returns its result.
+	 * @param ifBusy the result if the task did not run, because the lock could not be
+	 * acquired within {@link #LOCK_WAIT_NANOS}
 	 */
-	boolean tryReadLocked(Runnable task) {
-		return tryLocked(this.readLock, task);
+	<T> T tryReadLocked(Supplier<T> task, T ifBusy) {
+		return tryLocked(this.readLock, task, ifBusy);
 	}
 
 	/**
 	 * Like {@link #tryReadLocked}, but acquires the write lock, for a task that modifies
 	 * the node.
 	 */
-	boolean tryWriteLocked(Runnable task) {
-		return tryLocked(this.writeLock, task);
+	<T> T tryWriteLocked(Supplier<T> task, T ifBusy) {
+		return tryLocked(this.writeLock, task, ifBusy);
 	}
 
-	private boolean tryLocked(Lock lock, Runnable task) {
-		if (!tryLock(lock)) {
-			return false;
+	private <T> T tryLocked(Lock lock, Supplier<T> task, T ifBusy) {
+		if (!tryLock(lock, LOCK_WAIT_NANOS)) {
+			return ifBusy;
 		}
 		try {
-			task.run();
+			return task.get();
 		}
 		catch (Error ex) {
 			reportIfError(ex);
@@ -602,12 +578,11 @@ final class JRaftNode extends NodeImpl {
 		finally {
 			lock.unlock();
 		}
-		return true;
 	}
 
-	private static boolean tryLock(Lock lock) {
+	private static boolean tryLock(Lock lock, long nanos) {
 		try {
-			return lock.tryLock(LOCK_WAIT_NANOS, TimeUnit.NANOSECONDS);
+			return lock.tryLock(nanos, TimeUnit.NANOSECONDS);
 		}
 		catch (InterruptedException ex) {
 			Thread.currentThread().interrupt();
@@ -626,6 +601,16 @@ final class JRaftNode extends NodeImpl {
 		}
 		finally {
 			this.readLock.unlock();
+		}
+	}
+
+	private static <T> T locked(Lock lock, Supplier<T> task) {
+		lock.lock();
+		try {
+			return task.get();
+		}
+		finally {
+			lock.unlock();
 		}
 	}
 

@@ -16,7 +16,6 @@ import com.alipay.sofa.jraft.rpc.RpcServer;
 import com.alipay.sofa.jraft.rpc.impl.PingRequestProcessor;
 import com.alipay.sofa.jraft.rpc.impl.core.GetFileRequestProcessor;
 import com.alipay.sofa.jraft.rpc.impl.core.InstallSnapshotRequestProcessor;
-import com.alipay.sofa.jraft.rpc.impl.core.ReadIndexRequestProcessor;
 import com.alipay.sofa.jraft.rpc.impl.core.RequestVoteRequestProcessor;
 import com.alipay.sofa.jraft.rpc.impl.core.TimeoutNowRequestProcessor;
 import com.alipay.sofa.jraft.util.ThreadPoolsFactory;
@@ -184,7 +183,7 @@ public final class RaftEnvironment {
 		server.registerProcessor(new AppendEntriesProcessor(executor, inOrder));
 		server.registerProcessor(new RequestVoteRequestProcessor(executor));
 		server.registerProcessor(new TimeoutNowRequestProcessor(executor));
-		server.registerProcessor(new ReadIndexRequestProcessor(executor));
+		server.registerProcessor(new ReadIndexProcessor(executor));
 		server.registerProcessor(new InstallSnapshotRequestProcessor(executor));
 		server.registerProcessor(new GetFileRequestProcessor(executor));
 		server.registerProcessor(new PingRequestProcessor(executor));

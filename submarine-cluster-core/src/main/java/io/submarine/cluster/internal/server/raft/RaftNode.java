@@ -2,12 +2,10 @@ package io.submarine.cluster.internal.server.raft;
 
 import java.time.Duration;
 import java.util.List;
-import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.Executor;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicLong;
-import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Consumer;
 import java.util.function.LongConsumer;
 import java.util.function.LongSupplier;
@@ -214,8 +212,7 @@ public final class RaftNode implements ReadIndexSource, NodeAccess {
 	 * processing a batch of log entries normally takes.
 	 */
 	public boolean isLocked() {
-		return !this.node.tryReadLocked(() -> {
-		});
+		return this.node.tryReadLocked(() -> false, true);
 	}
 
 	/**
@@ -269,8 +266,8 @@ public final class RaftNode implements ReadIndexSource, NodeAccess {
 	}
 
 	/**
-	 * Returns whether the JRaft node is in the leader state. The server may not be ready
-	 * to serve clients yet.
+	 * Returns whether the JRaft node is in the leader state, without acquiring its lock.
+	 * The server may not be ready to serve clients yet.
 	 */
 	@Override
 	public boolean isLeader() {
@@ -292,14 +289,10 @@ public final class RaftNode implements ReadIndexSource, NodeAccess {
 	 */
 	@Override
 	public LogId lastLogId() {
-		AtomicReference<LogId> last = new AtomicReference<>(new LogId());
-		this.node.tryReadLocked(() -> {
+		return this.node.tryReadLocked(() -> {
 			RaftStorageFactory storage = this.node.storage();
-			if (storage != null) {
-				last.set(storage.lastLogId());
-			}
-		});
-		return Objects.requireNonNull(last.get());
+			return (storage != null) ? storage.lastLogId() : new LogId();
+		}, new LogId());
 	}
 
 	/**
@@ -348,7 +341,8 @@ public final class RaftNode implements ReadIndexSource, NodeAccess {
 			else {
 				done.accept("the voters or the leader changed before the membership change could start");
 			}
-		});
+			return true;
+		}, false);
 		if (!free) {
 			done.accept("the Raft node is busy");
 		}
@@ -407,7 +401,8 @@ public final class RaftNode implements ReadIndexSource, NodeAccess {
 	@Override
 	public void readIndex(LongConsumer onIndex) {
 		RpcResponseClosure<ReadIndexResponse> done = closure(onIndex);
-		whenUnlocked(() -> this.node.handleReadIndexRequest(this.readIndex, done), done);
+		ReadIndexProcessor.whenUnlocked(this.node, this.blocking,
+				() -> this.node.handleReadIndexRequest(this.readIndex, done), done);
 	}
 
 	/**
@@ -436,7 +431,7 @@ public final class RaftNode implements ReadIndexSource, NodeAccess {
 	@Override
 	public void confirmLeadership(LongConsumer onIndex) {
 		RpcResponseClosure<ReadIndexResponse> done = closure(onIndex);
-		whenUnlocked(() -> {
+		ReadIndexProcessor.whenUnlocked(this.node, this.blocking, () -> {
 			// A follower would forward the request to its leader, which does not know
 			// about the lease renewals made on this server. Holding the lock ensures
 			// that this node remains the leader until the request has been sent.
@@ -465,32 +460,6 @@ public final class RaftNode implements ReadIndexSource, NodeAccess {
 		};
 	}
 
-	/**
-	 * Runs a task under the node's read lock without blocking the caller. The task runs
-	 * immediately if possible, and otherwise on another thread once the lock is
-	 * available.
-	 * <p>
-	 * JRaft holds the lock while it writes a vote to disk or connects to unreachable
-	 * peers. Callers must not wait for the lock, because they run on the threads that
-	 * receive the messages JRaft is waiting for. The task is also handed off while a
-	 * follower is lagging, because sending a heartbeat requires the lock of that
-	 * follower's replicator, which JRaft holds while it reads log entries from disk.
-	 */
-	private void whenUnlocked(Runnable task, Closure done) {
-		Runnable guarded = () -> {
-			try {
-				task.run();
-			}
-			catch (RuntimeException ex) {
-				done.run(new Status(RaftError.EINTERNAL, "%s", ex));
-			}
-		};
-		Runnable later = () -> this.blocking.execute(() -> this.node.readLocked(guarded));
-		if (!this.node.tryReadLocked(() -> (DirectApply.hasFollowerBehind(this.node) ? later : guarded).run())) {
-			later.run();
-		}
-	}
-
 	public void snapshot(Closure done) {
 		try {
 			this.node.snapshot(done);
@@ -513,10 +482,8 @@ public final class RaftNode implements ReadIndexSource, NodeAccess {
 				if (peer == null) {
 					yield new Status(RaftError.EBUSY, "server %s is not currently a voter", target);
 				}
-				AtomicReference<Status> begun = new AtomicReference<>(
+				yield this.node.tryWriteLocked(() -> this.node.transferLeadershipTo(peer),
 						new Status(RaftError.EBUSY, "the Raft node is busy"));
-				this.node.tryWriteLocked(() -> begun.set(this.node.transferLeadershipTo(peer)));
-				yield Objects.requireNonNull(begun.get());
 			}
 			case STATE_TRANSFERRING -> new Status(RaftError.EBUSY, "no other server has become the leader yet");
 			default -> new Status(RaftError.EPERM, "this server is not the leader");
@@ -529,17 +496,13 @@ public final class RaftNode implements ReadIndexSource, NodeAccess {
 	 * is unavailable, the previous result is returned.
 	 */
 	public List<ServerAddress> alive() {
-		this.node.tryReadLocked(() -> {
-			try {
-				// Filter out servers that are known to be down, because JRaft treats
-				// starting a replicator as a response from that server.
-				this.alive = PeerIds.addresses(this.node.listAlivePeers()).stream().filter(this.down.negate()).toList();
-			}
-			catch (IllegalStateException ex) {
-				this.alive = List.of();
-			}
-		});
-		return this.alive;
+		return this.node.tryReadLocked(() -> {
+			// Filter out servers that are known to be down, because JRaft treats
+			// starting a replicator as a response from that server.
+			List<PeerId> peers = isLeader() ? this.node.listAlivePeers() : List.of();
+			this.alive = PeerIds.addresses(peers).stream().filter(this.down.negate()).toList();
+			return this.alive;
+		}, this.alive);
 	}
 
 	/**
@@ -549,14 +512,6 @@ public final class RaftNode implements ReadIndexSource, NodeAccess {
 	public boolean isQuorumDown() {
 		List<ServerAddress> voters = PeerIds.addresses(voters());
 		return 2 * voters.stream().filter(this.down).count() >= voters.size();
-	}
-
-	/**
-	 * Returns whether JRaft considers this node the leader, without acquiring the node's
-	 * lock. The server may not be ready to serve clients yet.
-	 */
-	public boolean isLeaderWithoutLocking() {
-		return this.node.isLeader(false);
 	}
 
 	/**
@@ -599,18 +554,12 @@ public final class RaftNode implements ReadIndexSource, NodeAccess {
 	 * lock is unavailable or the node has stopped.
 	 */
 	private long read(LongSupplier index, AtomicLong last) {
-		if (!isStarted()) {
-			return last.get();
-		}
-		this.node.tryReadLocked(() -> {
-			try {
+		return this.node.tryReadLocked(() -> {
+			if (isActive()) {
 				last.set(index.getAsLong());
 			}
-			catch (IllegalStateException ex) {
-				// The node has stopped, so keep the previous value.
-			}
-		});
-		return last.get();
+			return last.get();
+		}, last.get());
 	}
 
 	/**

@@ -55,15 +55,12 @@ public record Replicators(RaftNode node,
 	 * information.
 	 */
 	public Map<ServerAddress, Long> lag(List<PeerId> further) {
-		ReplicatorGroup replicators = this.group.get();
 		long lastIndex = this.node.lastIndex();
 		Map<ServerAddress, Long> lag = new HashMap<>();
-		if (replicators != null) {
-			for (PeerId voter : Stream.concat(this.node.voters().stream(), further.stream()).toList()) {
-				long next = Replicator.getNextIndexUnsafe(replicators.getReplicator(voter));
-				if (next > 0) {
-					lag.put(PeerIds.address(voter), Math.max(0, lastIndex + 1 - next));
-				}
+		for (PeerId voter : Stream.concat(this.node.voters().stream(), further.stream()).toList()) {
+			long confirmed = confirmedIndex(voter);
+			if (confirmed >= 0) {
+				lag.put(PeerIds.address(voter), Math.max(0, lastIndex - confirmed));
 			}
 		}
 		return lag;

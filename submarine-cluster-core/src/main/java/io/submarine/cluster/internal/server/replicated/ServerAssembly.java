@@ -251,7 +251,7 @@ final class ServerAssembly {
 				storage);
 		this.parts.settings().nodeOptions().accept(options);
 		this.parts.raft().attach(options, this.parts.node()::voter);
-		this.parts.raft().replicateToAllVoters(this.parts.node()::isLeaderWithoutLocking);
+		this.parts.raft().replicateToAllVoters(this.parts.node()::isLeader);
 		this.parts.node().start(options, storage);
 	}
 

@@ -1,6 +1,8 @@
 package io.submarine.cluster.internal.transport.raft;
 
+import java.util.Map;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
@@ -36,6 +38,9 @@ final class GrpcRaftClient implements RpcClient {
 
 	private volatile @Nullable ReplicatorGroup replicators;
 
+	/** Avoids validating and normalizing the address again for every request. */
+	private final Map<Endpoint, ServerAddress> addresses = new ConcurrentHashMap<>();
+
 	/**
 	 * The election timeout, which is used as the minimum timeout for vote requests and
 	 * heartbeats. JRaft itself waits only half the election timeout for a heartbeat
@@ -65,8 +70,7 @@ final class GrpcRaftClient implements RpcClient {
 	@Override
 	public boolean checkConnection(Endpoint endpoint) {
 		RaftTransport present = this.transport;
-		return checkConnection(endpoint, false)
-				|| (present != null && present.isAbsentFollower(PeerIds.address(endpoint)));
+		return checkConnection(endpoint, false) || (present != null && present.isAbsentFollower(address(endpoint)));
 	}
 
 	@Override
@@ -75,7 +79,7 @@ final class GrpcRaftClient implements RpcClient {
 		if (present == null) {
 			return false;
 		}
-		ServerAddress peer = PeerIds.address(endpoint);
+		ServerAddress peer = address(endpoint);
 		PeerLink link = createIfAbsent ? present.link(peer) : present.present(peer);
 		return link != null && link.isUp();
 	}
@@ -84,7 +88,7 @@ final class GrpcRaftClient implements RpcClient {
 	public void closeConnection(Endpoint endpoint) {
 		RaftTransport present = this.transport;
 		if (present != null) {
-			present.disconnect(PeerIds.address(endpoint));
+			present.disconnect(address(endpoint));
 		}
 	}
 
@@ -109,7 +113,7 @@ final class GrpcRaftClient implements RpcClient {
 	public Object invokeSync(Endpoint endpoint, Object request, @Nullable InvokeContext context, long timeoutMillis)
 			throws InterruptedException, RemotingException {
 		CompletableFuture<Object> response = new CompletableFuture<>();
-		link(PeerIds.address(endpoint)).awaitFirstAttempt();
+		link(endpoint).awaitFirstAttempt();
 		invoke(endpoint, request, (result, failure) -> {
 			if (failure != null) {
 				response.completeExceptionally(failure);
@@ -165,7 +169,7 @@ final class GrpcRaftClient implements RpcClient {
 		if (present != null && request instanceof InstallSnapshotRequest snapshot) {
 			present.offerSnapshot(endpoint, snapshot.getUri());
 		}
-		link(PeerIds.address(endpoint)).invoke(type, (Message) request,
+		link(endpoint).invoke(type, (Message) request,
 				(type == RaftRequestType.APPEND_ENTRIES) ? notifying(callback) : callback, executor, timeoutMillis);
 	}
 
@@ -179,7 +183,12 @@ final class GrpcRaftClient implements RpcClient {
 		};
 	}
 
-	private PeerLink link(ServerAddress peer) throws ConnectionFailureException {
+	private ServerAddress address(Endpoint endpoint) {
+		return this.addresses.computeIfAbsent(endpoint, PeerIds::address);
+	}
+
+	private PeerLink link(Endpoint endpoint) throws ConnectionFailureException {
+		ServerAddress peer = address(endpoint);
 		RaftTransport present = this.transport;
 		if (present != null && present.isSuspended(peer)) {
 			throw new ConnectionFailureException(

@@ -4,6 +4,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.RejectedExecutionException;
+import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 
 import com.alipay.sofa.jraft.error.RaftError;
@@ -191,11 +192,18 @@ final class GrpcRaftServer implements RpcServer {
 	 */
 	private final class Methods {
 
+		/**
+		 * The number of requests without a response at which the server stops reading
+		 * from a stream. It is larger than the number of AppendEntries requests that a
+		 * leader keeps in flight.
+		 */
+		private static final int MAX_UNANSWERED = 256;
+
 		ServerServiceDefinition definition() {
 			ServerServiceDefinition.Builder service = ServerServiceDefinition.builder(RaftRequestType.SERVICE)
 				.addMethod(RequestListener.method(RaftFrame.ENTRIES, this::startEntries))
-				.addMethod(RequestListener.method(RaftFrame.HEARTBEATS, (call, headers) -> new StreamHandler(call)))
-				.addMethod(RequestListener.method(RaftFrame.REPORTS, (call, headers) -> new StreamHandler(call)));
+				.addMethod(RequestListener.method(RaftFrame.HEARTBEATS, (call, headers) -> startStream(call)))
+				.addMethod(RequestListener.method(RaftFrame.REPORTS, (call, headers) -> startStream(call)));
 			for (RaftRequestType type : RaftRequestType.values()) {
 				if (!type.streamed()) {
 					// Register the method as streaming, because a stream may end without
@@ -205,7 +213,7 @@ final class GrpcRaftServer implements RpcServer {
 						.toBuilder()
 						.setType(MethodDescriptor.MethodType.BIDI_STREAMING)
 						.build();
-					service.addMethod(RequestListener.method(method, (call, headers) -> new CallHandler(type, call)));
+					service.addMethod(RequestListener.method(method, (call, headers) -> startCall(type, call)));
 				}
 			}
 			return service.build();
@@ -213,68 +221,43 @@ final class GrpcRaftServer implements RpcServer {
 
 		private RequestListener<RaftFrame, RaftFrame> startEntries(ServerCall<?, RaftFrame> call, Metadata headers) {
 			AcceptedConnection.of(call).becomePeer(headers);
-			return new StreamHandler(call);
+			return startStream(call);
+		}
+
+		/** Starts the server side of a {@link RaftStream}. */
+		private RequestListener<RaftFrame, RaftFrame> startStream(ServerCall<?, RaftFrame> call) {
+			AcceptedConnection connection = AcceptedConnection.of(call);
+			return new Handler<>(call, MAX_UNANSWERED,
+					(request, answer) -> dispatch(request.type(), request.message(), connection,
+							(response) -> answer.accept(new RaftFrame(request.number(), request.type(), response))));
+		}
+
+		/** Starts a separate call, which is a stream that closes after one request. */
+		private RequestListener<Message, Message> startCall(RaftRequestType type, ServerCall<?, Message> call) {
+			AcceptedConnection connection = AcceptedConnection.of(call);
+			return new Handler<>(call, 1, (request, answer) -> dispatch(type, request, connection, answer));
 		}
 
 	}
 
-	/**
-	 * The server side of a {@link RaftStream}.
-	 */
-	private final class StreamHandler extends RequestStreamHandler<RaftFrame, RaftFrame, RaftFrame> {
+	/** Passes each request of a call to a function that sends one response to it. */
+	private static final class Handler<M> extends RequestStreamHandler<M, M, M> {
 
-		/**
-		 * The number of requests without a response at which the server stops reading
-		 * from the stream. It is larger than the number of AppendEntries requests that a
-		 * leader keeps in flight.
-		 */
-		private static final int MAX_UNANSWERED = 256;
+		private final BiConsumer<M, Consumer<M>> dispatch;
 
-		private final AcceptedConnection connection;
-
-		private StreamHandler(ServerCall<?, RaftFrame> call) {
-			super(call, MAX_UNANSWERED, 0, (response) -> 1);
-			this.connection = AcceptedConnection.of(call);
+		private Handler(ServerCall<?, M> call, int maxUnanswered, BiConsumer<M, Consumer<M>> dispatch) {
+			super(call, maxUnanswered, 0, (response) -> 1);
+			this.dispatch = dispatch;
 		}
 
 		@Override
-		protected int handle(RaftFrame request) {
-			dispatch(request.type(), request.message(), this.connection,
-					(response) -> answer(new RaftFrame(request.number(), request.type(), response)));
+		protected int handle(M request) {
+			this.dispatch.accept(request, this::answer);
 			return 1;
 		}
 
 		@Override
-		protected RaftFrame message(List<RaftFrame> next) {
-			return next.get(0);
-		}
-
-	}
-
-	/**
-	 * Handles a request that is sent as a separate gRPC call. The call is treated as a
-	 * stream that closes after one request.
-	 */
-	private final class CallHandler extends RequestStreamHandler<Message, Message, Message> {
-
-		private final RaftRequestType type;
-
-		private final AcceptedConnection connection;
-
-		private CallHandler(RaftRequestType type, ServerCall<?, Message> call) {
-			super(call, 1, 0, (response) -> 1);
-			this.type = type;
-			this.connection = AcceptedConnection.of(call);
-		}
-
-		@Override
-		protected int handle(Message request) {
-			dispatch(this.type, request, this.connection, this::answer);
-			return 1;
-		}
-
-		@Override
-		protected Message message(List<Message> next) {
+		protected M message(List<M> next) {
 			return next.get(0);
 		}
 

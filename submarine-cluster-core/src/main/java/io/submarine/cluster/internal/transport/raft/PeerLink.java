@@ -215,11 +215,35 @@ final class PeerLink {
 			stream.invoke(type, request, callback, executor, timeoutMillis);
 		}
 		else {
-			this.channel
-				.call(type.method(), CallOptions.DEFAULT.withDeadlineAfter(timeoutMillis, TimeUnit.MILLISECONDS),
-						request, new SingleResponse(callback, executor))
-				.request(1);
+			CallOptions options = CallOptions.DEFAULT.withDeadlineAfter(timeoutMillis, TimeUnit.MILLISECONDS);
+			this.channel.call(type.method(), options, request, singleResponse(callback, executor)).request(1);
 		}
+	}
+
+	private ClientCall.Listener<Message> singleResponse(InvokeCallback callback, Executor executor) {
+		return new ClientCall.Listener<>() {
+
+			private @Nullable Message response;
+
+			@Override
+			public void onMessage(Message message) {
+				this.response = message;
+			}
+
+			@Override
+			public void onClose(Status status, Metadata trailers) {
+				Message message = this.response;
+				if (status.isOk() && message != null) {
+					RaftCallbacks.run(executor, () -> callback.complete(message, null));
+				}
+				else {
+					RaftCallbacks.fail(callback, executor, PeerLink.this.address, status.isOk()
+							? Status.INTERNAL.withDescription("the server closed the call without sending a response")
+							: status);
+				}
+			}
+
+		};
 	}
 
 	/**
@@ -291,39 +315,6 @@ final class PeerLink {
 	void close() {
 		this.channel.close();
 		closeClient();
-	}
-
-	private final class SingleResponse extends ClientCall.Listener<Message> {
-
-		private final InvokeCallback callback;
-
-		private final Executor executor;
-
-		private @Nullable Message response;
-
-		private SingleResponse(InvokeCallback callback, Executor executor) {
-			this.callback = callback;
-			this.executor = executor;
-		}
-
-		@Override
-		public void onMessage(Message message) {
-			this.response = message;
-		}
-
-		@Override
-		public void onClose(Status status, Metadata trailers) {
-			Message message = this.response;
-			if (status.isOk() && message != null) {
-				RaftCallbacks.run(this.executor, () -> this.callback.complete(message, null));
-			}
-			else {
-				RaftCallbacks.fail(this.callback, this.executor, PeerLink.this.address, status.isOk()
-						? Status.INTERNAL.withDescription("the server closed the call without sending a response")
-						: status);
-			}
-		}
-
 	}
 
 }

@@ -67,11 +67,11 @@ final class RaftStream extends ReconnectingStream<RaftFrame, RaftFrame, Message>
 			@Override
 			protected void onAnswer(Message response) {
 				noteRoundTrip(Clock.SYSTEM.nanoTime() - sentNanos);
-				// Only successful responses may be handled on the event loop. If the
-				// follower rejected the request, JRaft may lock the node and write a
+				// JRaft only passes a read index on to the waiting reads. In contrast, if
+				// a follower rejected a request, JRaft may lock the node and write a
 				// file.
-				if (isAccepted(response, term) && isUpToDate
-						&& (type == RaftRequestType.HEARTBEAT || isAlone(number))) {
+				if (type == RaftRequestType.READ_INDEX || (isAccepted(response, term) && isUpToDate
+						&& (type == RaftRequestType.HEARTBEAT || isAlone(number)))) {
 					counted.complete(response, null);
 				}
 				else {

@@ -12,8 +12,6 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
-import java.util.concurrent.locks.ReadWriteLock;
-import java.util.concurrent.locks.ReentrantReadWriteLock;
 import java.util.function.BiConsumer;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
@@ -30,7 +28,6 @@ import com.alipay.sofa.jraft.rpc.RpcProcessor;
 import com.alipay.sofa.jraft.rpc.RpcRequests.ErrorResponse;
 import com.alipay.sofa.jraft.rpc.RpcServer;
 import com.alipay.sofa.jraft.util.Endpoint;
-import com.google.protobuf.Message;
 import com.google.protobuf.StringValue;
 import io.submarine.cluster.ServerAddress;
 import io.submarine.cluster.internal.protocol.CallReply;
@@ -77,13 +74,6 @@ public final class RaftTransport implements PeerConnections {
 
 	private final Map<ServerAddress, PeerLink> links = new ConcurrentHashMap<>();
 
-	/**
-	 * Each thread that opens a connection holds the read lock, and {@link #close}
-	 * acquires the write lock to wait for those threads. Otherwise, a connection could
-	 * outlive its event loop, and gRPC would log an error.
-	 */
-	private final ReadWriteLock opening = new ReentrantReadWriteLock();
-
 	private volatile Identity self;
 
 	private volatile boolean closed;
@@ -118,7 +108,7 @@ public final class RaftTransport implements PeerConnections {
 		this.extension = extension;
 		this.server = new GrpcRaftServer(port);
 		this.self = new Identity(port.cluster(), "", true);
-		serve(StringValue.class, this::onPeerStopping, Runnable::run);
+		serve(StringValue.class, Runnable::run, this::onPeerStopping);
 		port.servePeers((registry) -> registry.accept(this.server.definition()), this::close);
 	}
 
@@ -161,7 +151,7 @@ public final class RaftTransport implements PeerConnections {
 	 * @param executor the executor that runs the function
 	 */
 	public void serveReports(UnaryOperator<ServerReport> answer, Executor executor) {
-		serve(ServerReport.class, answer::apply, executor);
+		serve(ServerReport.class, executor, (report, context) -> context.sendResponse(answer.apply(report)));
 	}
 
 	/**
@@ -169,7 +159,7 @@ public final class RaftTransport implements PeerConnections {
 	 * @param service the handler, which is called on an event loop
 	 */
 	public void serveKeepAlives(ClusterService service) {
-		serveAsync(CallRequest.class, (request, context) -> service.call(request, new ReplyReceiver() {
+		serve(CallRequest.class, Runnable::run, (request, context) -> service.call(request, new ReplyReceiver() {
 
 			@Override
 			public void onReply(CallReply reply) {
@@ -183,7 +173,7 @@ public final class RaftTransport implements PeerConnections {
 					.build());
 			}
 
-		}), Runnable::run);
+		}));
 	}
 
 	/**
@@ -204,29 +194,8 @@ public final class RaftTransport implements PeerConnections {
 		}
 	}
 
-	private <Q> void serve(Class<Q> type, Function<Q, Message> answer, Executor executor) {
-		serveAsync(type, (request, context) -> context.sendResponse(answer.apply(request)), executor);
-	}
-
-	private <Q> void serveAsync(Class<Q> type, BiConsumer<Q, RpcContext> handler, Executor executor) {
-		this.server.registerProcessor(new RpcProcessor<Q>() {
-
-			@Override
-			public void handleRequest(RpcContext context, Q request) {
-				handler.accept(request, context);
-			}
-
-			@Override
-			public String interest() {
-				return type.getName();
-			}
-
-			@Override
-			public Executor executor() {
-				return executor;
-			}
-
-		});
+	private <Q> void serve(Class<Q> type, Executor executor, BiConsumer<Q, RpcContext> handler) {
+		this.server.registerProcessor(new Processor<>(type.getName(), executor, handler));
 	}
 
 	/**
@@ -369,13 +338,13 @@ public final class RaftTransport implements PeerConnections {
 		}
 	}
 
-	private Message onPeerStopping(StringValue address) {
+	private void onPeerStopping(StringValue address, RpcContext context) {
 		this.links.forEach((peer, link) -> {
 			if (peer.toString().equals(address.getValue())) {
 				link.onPeerStopping();
 			}
 		});
-		return ErrorResponse.newBuilder().setErrorCode(0).build();
+		context.sendResponse(ErrorResponse.newBuilder().setErrorCode(0).build());
 	}
 
 	/**
@@ -528,17 +497,13 @@ public final class RaftTransport implements PeerConnections {
 		return this.closed ? null : link;
 	}
 
-	private @Nullable PeerLink open(ServerAddress peer) {
-		this.opening.readLock().lock();
-		try {
-			return this.closed ? null
-					: this.links.computeIfAbsent(peer,
-							(key) -> new PeerLink(key, this.port.nextLoop(), this.port.settings(), this.self,
-									() -> connected(key), (wasUp) -> this.onFailure.accept(key, wasUp)));
-		}
-		finally {
-			this.opening.readLock().unlock();
-		}
+	/**
+	 * Opens a connection under the monitor, for which {@link #close} waits. Otherwise, a
+	 * connection could outlive its event loop, and gRPC would log an error.
+	 */
+	private synchronized @Nullable PeerLink open(ServerAddress peer) {
+		return this.closed ? null : this.links.computeIfAbsent(peer, (key) -> new PeerLink(key, this.port.nextLoop(),
+				this.port.settings(), this.self, () -> connected(key), (wasUp) -> this.onFailure.accept(key, wasUp)));
 	}
 
 	void disconnect(ServerAddress peer) {
@@ -561,15 +526,22 @@ public final class RaftTransport implements PeerConnections {
 	}
 
 	private void close() {
-		this.opening.writeLock().lock();
-		try {
+		synchronized (this) {
 			this.closed = true;
-		}
-		finally {
-			this.opening.writeLock().unlock();
 		}
 		ATTACHED.values().removeIf((transport) -> transport == this);
 		this.links.keySet().forEach(this::disconnect);
+	}
+
+	/** Handles a request that is not part of JRaft. */
+	private record Processor<Q>(String interest, Executor executor,
+			BiConsumer<Q, RpcContext> handler) implements RpcProcessor<Q> {
+
+		@Override
+		public void handleRequest(RpcContext context, Q request) {
+			this.handler.accept(request, context);
+		}
+
 	}
 
 }

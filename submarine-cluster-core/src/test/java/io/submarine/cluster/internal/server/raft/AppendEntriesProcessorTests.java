@@ -169,7 +169,10 @@ class AppendEntriesProcessorTests {
 
 	/** Runs a task while preventing the server's own threads from locking the node. */
 	private static void whileFree(Runnable task) {
-		Awaitility.await().pollInSameThread().pollDelay(Duration.ZERO).until(() -> node.tryWriteLocked(task));
+		Awaitility.await().pollInSameThread().pollDelay(Duration.ZERO).until(() -> node.tryWriteLocked(() -> {
+			task.run();
+			return true;
+		}, false));
 	}
 
 	/** Sends a new entry, and commits those before it. */

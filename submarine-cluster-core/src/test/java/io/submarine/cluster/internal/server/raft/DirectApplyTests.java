@@ -5,10 +5,18 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Queue;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentLinkedQueue;
+import java.util.concurrent.Executor;
+import java.util.function.Consumer;
 import java.util.stream.IntStream;
 
 import com.alipay.sofa.jraft.entity.Task;
+import com.alipay.sofa.jraft.rpc.RpcRequestClosure;
+import com.alipay.sofa.jraft.rpc.RpcRequests.ReadIndexRequest;
+import com.alipay.sofa.jraft.rpc.RpcRequests.ReadIndexResponse;
+import com.google.protobuf.Message;
 import io.submarine.cluster.internal.protocol.CommandBatch;
 import io.submarine.cluster.internal.server.replicated.TestCluster;
 import io.submarine.cluster.internal.server.storage.RaftStorageFactory;
@@ -112,6 +120,49 @@ class DirectApplyTests {
 			assertThat(DirectApply.tryApply(leader, task())).isFalse();
 		});
 		applyDirectly(task());
+	}
+
+	@Test
+	void readIndexRequestOfAFollowerChangesThreadsOnlyIfTheLeaderIsLocked() {
+		applyDirectly(task());
+		long last = leader.getLastLogIndex();
+		Awaitility.await().until(() -> leader.getLastCommittedIndex() >= last);
+		Queue<Runnable> blocking = new ConcurrentLinkedQueue<>();
+		Queue<Message> responses = new ConcurrentLinkedQueue<>();
+		Runnable request = () -> requestReadIndex(blocking::add, responses::add);
+
+		// The server's own threads may hold the lock for a moment.
+		Awaitility.await().pollInSameThread().until(() -> {
+			blocking.clear();
+			request.run();
+			return blocking.isEmpty();
+		});
+		Awaitility.await().pollInSameThread().until(() -> leader.tryWriteLocked(() -> {
+			CompletableFuture.runAsync(request).join();
+			return true;
+		}, false));
+		assertThat(blocking).hasSize(1);
+		blocking.remove().run();
+
+		Awaitility.await().until(() -> responses.size() == 2);
+		assertThat(responses).map(ReadIndexResponse.class::cast)
+			.allMatch((response) -> response.getSuccess() && response.getIndex() >= last);
+	}
+
+	private static void requestReadIndex(Executor blocking, Consumer<Message> receiver) {
+		ReadIndexRequest request = ReadIndexRequest.newBuilder()
+			.setGroupId(leader.getGroupId())
+			.setServerId(followers.get(0).getServerId().toString())
+			.setPeerId(leader.getServerId().toString())
+			.build();
+		new ReadIndexProcessor(blocking).processRequest(request, new RpcRequestClosure(null) {
+
+			@Override
+			public void sendResponse(Message response) {
+				receiver.accept(response);
+			}
+
+		});
 	}
 
 	private static void applyDirectly(Task task) {

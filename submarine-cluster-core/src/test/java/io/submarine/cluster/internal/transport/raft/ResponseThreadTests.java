@@ -12,6 +12,9 @@ import com.alipay.sofa.jraft.rpc.RpcClient;
 import com.alipay.sofa.jraft.rpc.RpcContext;
 import com.alipay.sofa.jraft.rpc.RpcRequests.AppendEntriesRequest;
 import com.alipay.sofa.jraft.rpc.RpcRequests.AppendEntriesResponse;
+import com.alipay.sofa.jraft.rpc.RpcRequests.ReadIndexRequest;
+import com.alipay.sofa.jraft.rpc.RpcRequests.ReadIndexResponse;
+import com.google.protobuf.Message;
 import io.submarine.cluster.internal.transport.Loopback;
 import io.submarine.cluster.internal.transport.guard.PortGuard;
 import org.jspecify.annotations.Nullable;
@@ -60,6 +63,14 @@ class ResponseThreadTests {
 	@Test
 	void successfulHeartbeatResponseIsHandledOnTheEventLoop() throws Exception {
 		send(HEARTBEAT, ACCEPTED);
+		assertThat(this.threads.poll(60, TimeUnit.SECONDS)).startsWith(PortGuard.THREADS);
+	}
+
+	@Test
+	void readIndexResponseIsHandledOnTheEventLoop() throws Exception {
+		this.ports.process(ReadIndexRequest.class, (context, request) -> context
+			.sendResponse(ReadIndexResponse.newBuilder().setIndex(7).setSuccess(true).build()));
+		send(ReadIndexRequest.newBuilder().setGroupId(NEWEST.getGroupId()).setServerId(NEWEST.getServerId()).build());
 		assertThat(this.threads.poll(60, TimeUnit.SECONDS)).startsWith(PortGuard.THREADS);
 	}
 
@@ -131,7 +142,7 @@ class ResponseThreadTests {
 		send(request);
 	}
 
-	private void send(AppendEntriesRequest request) throws Exception {
+	private void send(Message request) throws Exception {
 		this.client.invokeAsync(this.ports.endpoint(), request, new InvokeCallback() {
 
 			@Override
