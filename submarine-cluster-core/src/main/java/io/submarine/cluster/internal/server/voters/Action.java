@@ -7,7 +7,6 @@ import com.alipay.sofa.jraft.entity.PeerId;
 import io.submarine.cluster.ServerAddress;
 import io.submarine.cluster.internal.protocol.Overview;
 import io.submarine.cluster.internal.server.storage.IdentityFile;
-import io.submarine.cluster.internal.server.voters.Decision.Wait;
 import io.submarine.cluster.internal.transport.raft.PeerConnections;
 import org.jspecify.annotations.Nullable;
 
@@ -48,22 +47,22 @@ sealed interface Action {
 
 	/**
 	 * Writes a new data set to disk. The driver reports completion with
-	 * {@link Observation.Bootstrapped}.
+	 * {@code VoterStep.bootstrapped}.
 	 */
 	record Bootstrap(IdentityFile identity) implements Action {
 	}
 
 	/**
 	 * Joins an existing cluster by writing the given identity to disk and starting the
-	 * Raft node. The driver reports completion with {@link Observation.Joined}.
+	 * Raft node. The driver reports completion with {@code VoterStep.joined}.
 	 */
 	record Join(IdentityFile identity) implements Action {
 	}
 
 	/**
 	 * Starts a membership change. The driver first reports
-	 * {@link Observation.ChangeBegins}. It reports {@link Observation.ChangeEnded} when
-	 * the change finishes, which can be immediately or much later.
+	 * {@code VoterStep.changeBegins}. It reports {@code VoterStep.changeEnded} when the
+	 * change finishes, which can be immediately or much later.
 	 */
 	record ChangeVoters(List<PeerId> before, List<PeerId> after, Instant since) implements Action {
 	}
@@ -109,7 +108,7 @@ sealed interface Action {
 	/**
 	 * Logs an error about data that was lost.
 	 */
-	record ReportDataLoss(Wait loss) implements Action {
+	record ReportDataLoss(Decision loss) implements Action {
 	}
 
 }

@@ -6,6 +6,8 @@ import java.util.TreeMap;
 
 import io.submarine.cluster.internal.protocol.ServerReport;
 
+import com.google.errorprone.annotations.concurrent.GuardedBy;
+
 /**
  * Detects two running servers that identify themselves with the same address. Neither of
  * them can notice that, because a server never contacts its own address, but a third
@@ -16,6 +18,7 @@ final class AddressClaims {
 	/**
 	 * For each address, when each server ID was first and last reported with it.
 	 */
+	@GuardedBy("this")
 	private final Map<String, Map<Integer, Period>> claims = new TreeMap<>();
 
 	synchronized void record(ServerReport report, long now) {
@@ -42,7 +45,7 @@ final class AddressClaims {
 				return Reason.ADDRESS_CLAIMED_TWICE.with(claim.getKey());
 			}
 		}
-		return Decision.proceed();
+		return Decision.PROCEED;
 	}
 
 	private record Period(long first, long last) {

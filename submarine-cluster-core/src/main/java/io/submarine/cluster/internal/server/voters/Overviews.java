@@ -51,12 +51,11 @@ final class Overviews {
 	 * Publishes a new overview and the reason why this server is waiting.
 	 */
 	void show(Overview next, Decision waitingFor, VoterState state, String hints, long now) {
-		String reason = waitingFor.proceeds() ? "" : Messages.of(waitingFor) + hints;
+		String reason = waitingFor.proceeds() ? "" : waitingFor.message() + hints;
 		List<String> refusals = this.transport.refusals();
 		// A voter that follows a leader shows the leader's reason for waiting, so it
 		// does not add its own rejected connections.
-		if (!refusals.isEmpty()
-				&& (state.leadership().leading() || !state.hasVote() || this.server.status().leader() == null)) {
+		if (!refusals.isEmpty() && (state.leading() || !state.hasVote() || this.server.status().leader() == null)) {
 			reason += ("%sConnections between this server and other servers are rejected (%s). Check that "
 					+ "submarine.server.addr, submarine.cluster.security.* and submarine.cluster.environment "
 					+ "match on all servers")

@@ -73,7 +73,7 @@ final class Recovery {
 			return Reason.RECOVERING_SERVER_NOT_LISTED.with();
 		}
 		List<ServerAddress> missing = PeerIds.addresses(rules.voters((voter) -> !rules.isPresent(voter)));
-		return Set.copyOf(missing).equals(Set.copyOf(lost)) ? Decision.proceed()
+		return Set.copyOf(missing).equals(Set.copyOf(lost)) ? Decision.PROCEED
 				: Reason.LOST_VOTERS_DIFFER.with(lost, missing);
 	}
 

@@ -13,7 +13,6 @@ import org.jspecify.annotations.Nullable;
 import io.submarine.cluster.ServerAddress;
 import io.submarine.cluster.internal.protocol.ServerReport;
 import io.submarine.cluster.internal.server.storage.IdentityFile;
-import io.submarine.cluster.internal.server.voters.Decision.Wait;
 import io.submarine.cluster.internal.support.concurrent.Clock;
 
 /**
@@ -37,11 +36,11 @@ public record RecoveryCheck(VoterDriver driver, StorageAccess storage, ServerRep
 	 */
 	public @Nullable String refusal(Collection<ServerAddress> lost) {
 		if (this.storage.data().replaced()) {
-			return Messages.of(VoterStep.REPLACED);
+			return VoterStep.REPLACED.message();
 		}
 		String diskProblem = this.reports.disk().problem();
 		if (diskProblem != null) {
-			return Messages.of(Reason.NO_DISK_SPACE_FOR_RECOVERY.with(diskProblem));
+			return Reason.NO_DISK_SPACE_FOR_RECOVERY.with(diskProblem).message();
 		}
 		Map<ServerAddress, ServerReport> recent = awaitNewReports();
 		for (int round = 1; round < RECOVERY_ROUNDS && recent.values().stream().anyMatch(Recovery::lacksLog); round++) {
@@ -56,7 +55,7 @@ public record RecoveryCheck(VoterDriver driver, StorageAccess storage, ServerRep
 		VoterState state = this.driver.state();
 		Decision decision = Recovery.mayRecover(Objects.requireNonNull(recent.get(state.run().address())),
 				state.rules(state.voters(), this.storage.store(), recent), recent.values(), lost);
-		return (decision instanceof Wait refusal) ? Messages.of(refusal) : null;
+		return decision.proceeds() ? null : decision.message();
 	}
 
 	/**

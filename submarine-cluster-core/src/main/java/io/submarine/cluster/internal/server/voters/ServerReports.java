@@ -272,10 +272,7 @@ public final class ServerReports {
 	 * own report.
 	 */
 	Answers answers() {
-		SortedMap<ServerAddress, ServerAddress> aliases = new TreeMap<>();
-		this.misdirected
-			.forEach((alias, received) -> aliases.put(alias, ServerAddress.parse(received.report.getAddress())));
-		return new Answers(this.self, new TreeMap<>(this.others), aliases, own());
+		return new Answers(this.self, new TreeMap<>(this.others), own());
 	}
 
 	/**
@@ -459,12 +456,8 @@ public final class ServerReports {
 
 	/**
 	 * A snapshot of the valid reports at one point in time.
-	 *
-	 * @param aliases maps each address at which a server with a different address
-	 * responded to the address that this server reported
 	 */
-	record Answers(ServerAddress self, SortedMap<ServerAddress, Received> others,
-			SortedMap<ServerAddress, ServerAddress> aliases, ServerReport own) {
+	record Answers(ServerAddress self, SortedMap<ServerAddress, Received> others, ServerReport own) {
 
 		/**
 		 * Returns the reports that were requested after the given time, together with

@@ -7,6 +7,7 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.Consumer;
 import java.util.random.RandomGenerator;
 import java.util.stream.Stream;
 
@@ -129,7 +130,8 @@ public final class VoterDriver {
 	 * must be checked first.
 	 */
 	public void start() {
-		step(new Observation.Started(this.storage.data()));
+		StorageAccess.Data data = this.storage.data();
+		observe((step) -> step.start(data));
 		this.started = true;
 	}
 
@@ -141,7 +143,7 @@ public final class VoterDriver {
 	 */
 	public long tick() {
 		VoterState state = state();
-		if (this.run.hasFreePort() || (state.others().isEmpty() && state.leadership().confirmed().size() == 1)) {
+		if (this.run.hasFreePort() || (state.others().isEmpty() && state.confirmed().size() == 1)) {
 			return Long.MAX_VALUE;
 		}
 		ServerAccess.Status status = this.server.status();
@@ -165,7 +167,7 @@ public final class VoterDriver {
 	}
 
 	private boolean needsDecision() {
-		return this.undecided || this.clock.nanoTime() - state().leadership().changedNanos() < WAITING_NANOS;
+		return this.undecided || this.clock.nanoTime() - state().changedNanos() < WAITING_NANOS;
 	}
 
 	void askOthers() {
@@ -178,7 +180,7 @@ public final class VoterDriver {
 	 * report shows progress, this server therefore polls the caller immediately.
 	 */
 	public ServerReport answer(ServerReport caller) {
-		step(new Observation.Asked(caller));
+		observe((step) -> step.asked(caller));
 		for (ServerAddress other : state().others()) {
 			if (other.toString().equals(caller.getAddress()) && this.reports.isNews(other, caller)
 					&& this.askedBack.add(other)) {
@@ -225,16 +227,17 @@ public final class VoterDriver {
 	private void decide() {
 		// Observe the leadership and the voters first, because this server's own report
 		// in the survey is derived from them.
-		step(new Observation.Leadership(this.node.isLeader()));
+		boolean leading = this.node.isLeader();
+		observe((step) -> step.leadership(leading));
 		readVoters();
 		// Read the clock before the reports, so that the survey contains every response
 		// that had arrived by the time of the decision.
 		Moment now = this.clock.now();
 		List<ServerAddress> down = down();
 		List<ServerAddress> absent = state().others().stream().filter(this.transport::isAbsent).toList();
-		step(new Observation.Survey(down, absent, this.reports.answers(), this.storage.data(), this.storage.store(),
-				this.server.status(), this.transport.connected(), this.reports.unlistedCaller(), this.random.nextInt()),
-				now);
+		Survey survey = new Survey(down, absent, this.reports.answers(), this.storage.data(), this.storage.store(),
+				this.server.status(), this.transport.connected(), this.reports.unlistedCaller(), this.random.nextInt());
+		this.machine.step((step) -> step.decide(survey), now).forEach(this::perform);
 	}
 
 	List<ServerAddress> down() {
@@ -252,7 +255,7 @@ public final class VoterDriver {
 	synchronized Voters readVoters() {
 		Voters logged = this.node.loggedVoters();
 		if (logged != null) {
-			step(new Observation.Logged(logged));
+			observe((step) -> step.logged(logged));
 		}
 		return state().voters();
 	}
@@ -266,14 +269,9 @@ public final class VoterDriver {
 		this.server.voteWith(PeerIds.addresses(state().voters().all()));
 	}
 
-	private void step(Observation observation) {
-		step(observation, this.clock.now());
-	}
-
-	private void step(Observation observation, Moment now) {
-		for (Action action : this.machine.step(observation, now)) {
-			perform(action);
-		}
+	/** The observation runs under a lock, so it must only pass values to the step. */
+	private void observe(Consumer<VoterStep> observation) {
+		this.machine.step(observation, this.clock.now()).forEach(this::perform);
 	}
 
 	private void perform(Action action) {
@@ -289,12 +287,12 @@ public final class VoterDriver {
 		else if (action instanceof Action.Join join) {
 			this.storage.storeIdentity(join.identity());
 			this.server.startNode(null);
-			step(new Observation.Joined(join.identity()));
+			observe((step) -> step.joined(join.identity()));
 		}
 		else if (action instanceof Action.ChangeVoters change) {
-			step(new Observation.ChangeBegins(change));
+			observe((step) -> step.changeBegins(change));
 			this.node.changeVoters(change.before(), change.after(),
-					(failure) -> step(new Observation.ChangeEnded(change, failure)));
+					(failure) -> observe((step) -> step.changeEnded(change, failure)));
 		}
 		else if (action instanceof Action.Announce announce) {
 			// Poll on another thread, because JRaft may be holding the lock of the Raft
@@ -304,14 +302,15 @@ public final class VoterDriver {
 					this.run.displayName(), PeerIds.addresses(announce.voters()));
 		}
 		else if (action instanceof Action.Bootstrap bootstrap) {
-			step(new Observation.Bootstrapped(this.storage.bootstrap(bootstrap.identity())));
+			IdentityFile first = this.storage.bootstrap(bootstrap.identity());
+			observe((step) -> step.bootstrapped(first));
 		}
 		else if (action instanceof Action.RememberData data) {
 			this.storage.rememberData(data.known());
-			step(new Observation.DataRemembered(data.known()));
+			observe((step) -> step.dataRemembered(data.known()));
 		}
 		else if (action instanceof Action.ReportDataLoss report) {
-			this.server.reportDataLoss(Messages.of(report.loss()));
+			this.server.reportDataLoss(report.loss().message());
 		}
 		else if (action instanceof Action.Connect connect) {
 			this.transport.keepConnected(connect.others());
@@ -324,10 +323,10 @@ public final class VoterDriver {
 			this.server.voteWith(vote.voters());
 		}
 		else if (action instanceof Action.BecomeClient client) {
-			this.server.becomeClient(Messages.of(client.reason()), client.leader(), client.term(), client.voters());
+			this.server.becomeClient(client.reason().message(), client.leader(), client.term(), client.voters());
 		}
 		else if (action instanceof Action.Show show) {
-			show(Overviews.withLag(show.overview(), this.server.replicationLag(state().leadership().proposed())),
+			show(Overviews.withLag(show.overview(), this.server.replicationLag(state().proposed())),
 					Decision.all(List.of(this.reports.checkAddresses(), show.waitingFor())));
 		}
 		else {

@@ -1,6 +1,7 @@
 package io.submarine.cluster.internal.server.voters;
 
 import java.util.List;
+import java.util.function.Consumer;
 
 import io.submarine.cluster.internal.support.concurrent.Moment;
 
@@ -26,10 +27,11 @@ final class VoterMachine {
 	 * run a step while holding the lock of the Raft node, so calling JRaft with this lock
 	 * held could deadlock.
 	 */
-	synchronized List<Action> step(Observation observation, Moment now) {
-		VoterStep.Result result = VoterStep.step(this.state, observation, now);
-		this.state = result.state();
-		return result.actions();
+	synchronized List<Action> step(Consumer<VoterStep> observation, Moment now) {
+		VoterStep step = new VoterStep(this.state, now);
+		observation.accept(step);
+		this.state = step.state();
+		return step.actions();
 	}
 
 }

@@ -37,7 +37,7 @@ public record VoterReporter(VoterDriver driver, NodeAccess node, StorageAccess s
 			// After a restart, the replicated state is empty until a leader is known, so
 			// also derive the flag from the stored voters.
 			.setBootstrapped(this.storage.store().bootstrapped() || (data.stored() && identity.voters().size() > 1))
-			.setKnowsData(present.startup().knowsData() || present.startup().askedByVoter())
+			.setKnowsData(present.knowsData() || present.askedByVoter())
 			.setRestores(present.run().restores())
 			.setTerm(status.term())
 			.addAllListed(VoterStep.texts(present.run().listed()))
@@ -48,7 +48,7 @@ public record VoterReporter(VoterDriver driver, NodeAccess node, StorageAccess s
 			// the term and the voters may be left over from an earlier term in which it
 			// was the leader.
 			if (status.leading()) {
-				report.addAllConfirmedVoters(VoterStep.texts(this.driver.state().leadership().confirmed()));
+				report.addAllConfirmedVoters(VoterStep.texts(this.driver.state().confirmed()));
 			}
 		}
 		else if (status.leader() != null) {

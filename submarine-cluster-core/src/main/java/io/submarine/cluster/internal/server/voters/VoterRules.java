@@ -13,7 +13,6 @@ import java.util.stream.Collectors;
 import com.alipay.sofa.jraft.entity.PeerId;
 import io.submarine.cluster.ServerAddress;
 import io.submarine.cluster.internal.protocol.ServerReport;
-import io.submarine.cluster.internal.server.voters.Decision.Wait;
 import io.submarine.cluster.internal.transport.raft.PeerIds;
 import org.jspecify.annotations.Nullable;
 
@@ -145,7 +144,7 @@ public final class VoterRules {
 		if (!this.voters.isQuorum((voter) -> lists(voter, server))) {
 			List<PeerId> others = voters((voter) -> !lists(voter, server));
 			int all = this.voters.all().size();
-			return Reason.LISTED_BY_MINORITY.with(server, all - others.size(), all, addresses(others));
+			return Reason.LISTED_BY_MINORITY.with(server, all - others.size(), all, PeerIds.addresses(others));
 		}
 		if (report == null) {
 			return (this.voters.all().size() == 1 && !replaced().isEmpty())
@@ -172,7 +171,7 @@ public final class VoterRules {
 		if (report.getStoreBytes() < storeBytes) {
 			return Reason.HEAP_TOO_SMALL.with(server, report.getStoreBytes(), storeBytes);
 		}
-		return report.getDiskProblem().isEmpty() ? Decision.proceed()
+		return report.getDiskProblem().isEmpty() ? Decision.PROCEED
 				: Reason.DISK_TOO_FULL.with(server, report.getDiskProblem());
 	}
 
@@ -202,24 +201,24 @@ public final class VoterRules {
 	 */
 	private Decision upgrading() {
 		List<PeerId> old = voters((voter) -> report(voter).getFormatLevel() <= this.formatLevel);
-		return (old.isEmpty() || old.size() == this.ofVoters.size()) ? Decision.proceed()
-				: Reason.UPGRADE_IN_PROGRESS.with(addresses(old));
+		return (old.isEmpty() || old.size() == this.ofVoters.size()) ? Decision.PROCEED
+				: Reason.UPGRADE_IN_PROGRESS.with(PeerIds.addresses(old));
 	}
 
 	private Decision leaving() {
 		for (ServerAddress server : this.listed) {
 			List<PeerId> without = voters((voter) -> isPresent(voter) && !lists(voter, server));
 			if (!without.isEmpty()) {
-				return Reason.STILL_LISTED_BY_OTHERS.with(server, addresses(without),
-						addresses(voters((voter) -> lists(voter, server))));
+				return Reason.STILL_LISTED_BY_OTHERS.with(server, PeerIds.addresses(without),
+						PeerIds.addresses(voters((voter) -> lists(voter, server))));
 			}
 		}
 		if (unlisted().isEmpty()) {
-			return Decision.proceed();
+			return Decision.PROCEED;
 		}
 		List<PeerId> silent = voters((voter) -> !isPresent(voter) && !unlisted().contains(voter));
-		return Decision.all(List.of(Reason.REMOVAL_PENDING.with(addresses(unlisted())),
-				silent.isEmpty() ? Decision.proceed() : Reason.REMOVAL_AWAITS_RESPONSE.with(addresses(silent))));
+		return Decision.all(List.of(Reason.REMOVAL_PENDING.with(PeerIds.addresses(unlisted())),
+				silent.isEmpty() ? Decision.PROCEED : Reason.REMOVAL_AWAITS_RESPONSE.with(PeerIds.addresses(silent))));
 	}
 
 	/**
@@ -231,18 +230,19 @@ public final class VoterRules {
 		Predicate<PeerId> mayVote = (voter) -> isPresent(voter) || !this.reports.containsKey(PeerIds.address(voter));
 		List<PeerId> withoutData = voters(mayVote.negate());
 		if (withoutData.isEmpty()) {
-			return Decision.proceed();
+			return Decision.PROCEED;
 		}
-		if (checkForeignData() instanceof Wait strangers) {
+		Decision strangers = checkForeignData();
+		if (!strangers.proceeds()) {
 			return strangers;
 		}
-		Decision reason = Reason.VOTERS_WITHOUT_DATA.with(addresses(withoutData));
+		Decision reason = Reason.VOTERS_WITHOUT_DATA.with(PeerIds.addresses(withoutData));
 		if (this.voters.isQuorum(mayVote)) {
 			return reason;
 		}
 		boolean bootstrapping = this.voters.current().size() == 1 || this.voters.previous().size() == 1;
 		return Decision.all(List.of(reason, Reason.NO_MAJORITY_WITH_DATA.with(),
-				bootstrapping ? Reason.FIRST_STARTUP_FAILED.with() : Decision.proceed()));
+				bootstrapping ? Reason.FIRST_STARTUP_FAILED.with() : Decision.PROCEED));
 	}
 
 	/**
@@ -256,7 +256,7 @@ public final class VoterRules {
 			.map(ServerReport::getAddress)
 			.sorted()
 			.toList();
-		return strangers.isEmpty() ? Decision.proceed() : Reason.SERVERS_WITH_OTHER_DATA.with(strangers);
+		return strangers.isEmpty() ? Decision.PROCEED : Reason.SERVERS_WITH_OTHER_DATA.with(strangers);
 	}
 
 	private boolean isForeign(ServerReport report) {
@@ -337,10 +337,6 @@ public final class VoterRules {
 
 	private PeerId peerAt(ServerAddress server) {
 		return PeerIds.of(server, Objects.requireNonNull(this.reports.get(server)).getId());
-	}
-
-	private static List<ServerAddress> addresses(List<PeerId> servers) {
-		return PeerIds.addresses(servers);
 	}
 
 	/**

@@ -17,34 +17,38 @@ import org.jspecify.annotations.Nullable;
  * stops or restarts. It is immutable, and only {@link VoterStep} computes the next state.
  *
  * @param run the values that do not change until the server stops
- * @param membership the identity and the role of this server
- * @param leadership the progress of this server as the Raft leader
- * @param startup what this server has learned while it starts
+ * @param identity the identity, which every decision stores on disk
+ * @param role the role that the server currently acts in
+ * @param voters the voters of the latest configuration in the local Raft log
+ * @param others the sorted addresses of the servers that are polled for reports
+ * @param leading whether the Raft node was the leader when the last decision started
+ * @param confirmed on the leader, the voters after the last completed membership change;
+ * empty until the leader has confirmed them
+ * @param proposed on the leader, the target voters of the membership change in progress;
+ * empty if no change is in progress
+ * @param attempt the membership change that the leader is attempting, if any
+ * @param changedNanos when this server last joined a cluster, gained or lost leadership,
+ * or completed a membership change
+ * @param knowsData whether this server has no data but has seen that its cluster has data
+ * @param askedByVoter whether a voter of a bootstrapped cluster with the same server list
+ * has requested this server's report, which shows that the cluster has data
+ * @param quorumNanos when a majority of the voters first responded, or 0 if that has not
+ * happened yet
+ * @param mayElectEarly whether the server has neither known a leader nor started an early
+ * election since it started
  */
-record VoterState(VoterDriver.Run run, Membership membership, Leadership leadership, StartupState startup) {
+record VoterState(VoterDriver.Run run, IdentityFile identity, Role role, Voters voters, List<ServerAddress> others,
+		boolean leading, List<PeerId> confirmed, List<PeerId> proposed, @Nullable Attempt attempt, long changedNanos,
+		boolean knowsData, boolean askedByVoter, long quorumNanos, boolean mayElectEarly) {
 
 	static VoterState initial(VoterDriver.Run run, IdentityFile identity, boolean knowsData) {
-		return new VoterState(run,
-				new Membership(identity, identity.isVoter() ? Role.VOTER : Role.JOINING, Voters.of(identity.voters()),
-						List.of()),
-				new Leadership(false, List.of(), List.of(), null, run.createdNanos()),
-				new StartupState(knowsData, false, 0, true));
-	}
-
-	IdentityFile identity() {
-		return this.membership.identity();
-	}
-
-	Voters voters() {
-		return this.membership.voters();
-	}
-
-	List<ServerAddress> others() {
-		return this.membership.others();
+		return new VoterState(run, identity, identity.isVoter() ? Role.VOTER : Role.JOINING,
+				Voters.of(identity.voters()), List.of(), false, List.of(), List.of(), null, run.createdNanos(),
+				knowsData, false, 0, true);
 	}
 
 	boolean hasVote() {
-		return this.membership.role() == Role.VOTER;
+		return this.role == Role.VOTER;
 	}
 
 	/**
@@ -52,8 +56,8 @@ record VoterState(VoterDriver.Run run, Membership membership, Leadership leaders
 	 * voters.
 	 */
 	List<ServerAddress> otherVoters() {
-		PeerId self = identity().peer();
-		return Stream.of(this.leadership.proposed(), this.leadership.confirmed(), voters().all())
+		PeerId self = this.identity.peer();
+		return Stream.of(this.proposed, this.confirmed, this.voters.all())
 			.flatMap(List::stream)
 			.filter((voter) -> !voter.equals(self))
 			.map(PeerIds::address)
@@ -66,7 +70,7 @@ record VoterState(VoterDriver.Run run, Membership membership, Leadership leaders
 	 * to become voters.
 	 */
 	List<PeerId> newcomers() {
-		return this.leadership.proposed().stream().filter((server) -> !voters().all().contains(server)).toList();
+		return this.proposed.stream().filter((server) -> !this.voters.all().contains(server)).toList();
 	}
 
 	/**
@@ -75,7 +79,7 @@ record VoterState(VoterDriver.Run run, Membership membership, Leadership leaders
 	 * of voters is also treated as having data.
 	 */
 	boolean hasData(StorageAccess.Data data) {
-		return data.hasEntries() || (data.nodeStarted() && !identity().voters().isEmpty());
+		return data.hasEntries() || (data.nodeStarted() && !this.identity.voters().isEmpty());
 	}
 
 	/**
@@ -84,80 +88,11 @@ record VoterState(VoterDriver.Run run, Membership membership, Leadership leaders
 	 * confirms the change, so a mismatch means that the server should poll more often.
 	 */
 	boolean isStable(ServerAccess.Status status) {
-		return status.leader() != null && this.membership.role() == (identity().isVoter() ? Role.VOTER : Role.CLIENT);
+		return status.leader() != null && this.role == (this.identity.isVoter() ? Role.VOTER : Role.CLIENT);
 	}
 
 	VoterRules rules(Voters known, StorageAccess.Store store, Map<ServerAddress, ServerReport> reports) {
-		return new VoterRules(known, identity().dataSet(), store.formatLevel(), store.neededBytes(), reports);
-	}
-
-	/**
-	 * The place of this server in its cluster.
-	 *
-	 * @param identity the identity, which every decision stores on disk
-	 * @param role the role that the server currently acts in
-	 * @param voters the voters of the latest configuration in the local Raft log
-	 * @param others the sorted addresses of the servers that are polled for reports
-	 */
-	record Membership(IdentityFile identity, Role role, Voters voters, List<ServerAddress> others) {
-
-		Membership withIdentity(IdentityFile changed) {
-			return new Membership(changed, this.role, this.voters, this.others);
-		}
-
-		Membership withRole(Role changed) {
-			return new Membership(this.identity, changed, this.voters, this.others);
-		}
-
-		Membership withVoters(Voters logged) {
-			return new Membership(this.identity, this.role, logged, this.others);
-		}
-
-		Membership withOthers(List<ServerAddress> polled) {
-			return new Membership(this.identity, this.role, this.voters, polled);
-		}
-
-		Membership withRemoved(boolean removed) {
-			return withIdentity(this.identity.withRemoved(removed));
-		}
-
-	}
-
-	/**
-	 * The progress of this server as the Raft leader.
-	 *
-	 * @param leading whether the Raft node was the leader when the last decision started
-	 * @param confirmed the voters after the last completed membership change; empty until
-	 * the leader has confirmed them
-	 * @param proposed the target voters of the membership change in progress; empty if no
-	 * change is in progress
-	 * @param attempt the membership change that the leader is attempting, if any
-	 * @param changedNanos when this server last joined a cluster, gained or lost
-	 * leadership, or completed a membership change
-	 */
-	record Leadership(boolean leading, List<PeerId> confirmed, List<PeerId> proposed, @Nullable Attempt attempt,
-			long changedNanos) {
-
-		Leadership withLeading(boolean leader) {
-			return new Leadership(leader, List.of(), this.proposed, null, this.changedNanos);
-		}
-
-		Leadership changeBegun(List<PeerId> voters) {
-			return new Leadership(this.leading, this.confirmed, voters, this.attempt, this.changedNanos);
-		}
-
-		Leadership changeEnded(List<PeerId> voters, @Nullable Attempt failed) {
-			return new Leadership(this.leading, voters, List.of(), failed, this.changedNanos);
-		}
-
-		Leadership withAttempt(@Nullable Attempt changed) {
-			return new Leadership(this.leading, this.confirmed, this.proposed, changed, this.changedNanos);
-		}
-
-		Leadership changedAt(long nanos) {
-			return new Leadership(this.leading, this.confirmed, this.proposed, this.attempt, nanos);
-		}
-
+		return new VoterRules(known, this.identity.dataSet(), store.formatLevel(), store.neededBytes(), reports);
 	}
 
 	/**

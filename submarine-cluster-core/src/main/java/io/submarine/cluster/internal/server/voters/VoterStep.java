@@ -8,7 +8,6 @@ import java.util.Comparator;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
-import java.util.Objects;
 import java.util.Set;
 import java.util.TreeSet;
 
@@ -18,7 +17,6 @@ import io.submarine.cluster.internal.protocol.ServerReport;
 import io.submarine.cluster.internal.server.storage.IdentityFile;
 import io.submarine.cluster.internal.server.voters.Action.Plain;
 import io.submarine.cluster.internal.server.voters.Bootstrapping.Start;
-import io.submarine.cluster.internal.server.voters.Observation.Survey;
 import io.submarine.cluster.internal.server.voters.VoterState.Attempt;
 import io.submarine.cluster.internal.server.voters.VoterState.Role;
 import io.submarine.cluster.internal.support.concurrent.Moment;
@@ -26,9 +24,10 @@ import io.submarine.cluster.internal.transport.raft.PeerIds;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The membership logic of a server, written as a pure function. {@link #step} takes a
- * state and an observation, and returns the next state and the actions to execute. An
- * object of this class is the mutable working copy of the state during one such call.
+ * One step of the membership logic of a server. A step starts as a working copy of a
+ * {@link VoterState}, and receives one observation through the method of that name. It
+ * has no side effects, and only yields the next {@link #state} and the {@link #actions}
+ * to execute.
  * <p>
  * A step applies {@link Bootstrapping} while the server has no data, {@link VoterRules}
  * to change the voters, and {@link Recovery} to detect that a recovery has replaced the
@@ -53,82 +52,91 @@ final class VoterStep {
 
 	private final List<Action> actions = new ArrayList<>();
 
-	private VoterState.Membership membership;
+	// VoterState documents the remaining fields.
 
-	private VoterState.Leadership leadership;
+	private IdentityFile identity;
 
-	private StartupState startup;
+	private Role role;
 
-	private VoterStep(VoterState state, Moment now) {
+	private Voters voters;
+
+	private List<ServerAddress> others;
+
+	private boolean leading;
+
+	private List<PeerId> confirmed;
+
+	private List<PeerId> proposed;
+
+	private @Nullable Attempt attempt;
+
+	private long changedNanos;
+
+	private boolean knowsData;
+
+	private boolean askedByVoter;
+
+	private long quorumNanos;
+
+	private boolean mayElectEarly;
+
+	VoterStep(VoterState state, Moment now) {
 		this.before = state;
 		this.run = state.run();
 		this.now = now;
-		this.membership = state.membership();
-		this.leadership = state.leadership();
-		this.startup = state.startup();
+		this.identity = state.identity();
+		this.role = state.role();
+		this.voters = state.voters();
+		this.others = state.others();
+		this.leading = state.leading();
+		this.confirmed = state.confirmed();
+		this.proposed = state.proposed();
+		this.attempt = state.attempt();
+		this.changedNanos = state.changedNanos();
+		this.knowsData = state.knowsData();
+		this.askedByVoter = state.askedByVoter();
+		this.quorumNanos = state.quorumNanos();
+		this.mayElectEarly = state.mayElectEarly();
 	}
 
-	static Result step(VoterState state, Observation observation, Moment now) {
-		VoterStep step = new VoterStep(state, now);
-		step.observe(observation);
-		return new Result(new VoterState(step.run, step.membership, step.leadership, step.startup), step.actions);
+	VoterState state() {
+		return new VoterState(this.run, this.identity, this.role, this.voters, this.others, this.leading,
+				this.confirmed, this.proposed, this.attempt, this.changedNanos, this.knowsData, this.askedByVoter,
+				this.quorumNanos, this.mayElectEarly);
 	}
 
-	private void observe(Observation observation) {
-		if (observation instanceof Survey survey) {
-			decide(survey);
-		}
-		else if (observation instanceof Observation.Started started) {
-			start(started.data());
-		}
-		else if (observation instanceof Observation.Leadership leadership) {
-			leadership(leadership.leading());
-		}
-		else if (observation instanceof Observation.Logged logged) {
-			logged(logged.voters());
-		}
-		else if (observation instanceof Observation.Asked asked) {
-			asked(asked.caller());
-		}
-		else if (observation instanceof Observation.Bootstrapped bootstrapped) {
-			bootstrapped(bootstrapped.identity());
-		}
-		else if (observation instanceof Observation.Joined joined) {
-			joined(joined.identity());
-		}
-		else if (observation instanceof Observation.DataRemembered remembered) {
-			this.startup = this.startup.withKnowsData(remembered.known());
-		}
-		else if (observation instanceof Observation.ChangeBegins begins) {
-			this.leadership = this.leadership.changeBegun(begins.change().after());
-		}
-		else if (observation instanceof Observation.ChangeEnded ended) {
-			changeEnded(ended.change(), ended.failure());
-		}
+	/** Returns the actions to execute, in list order. */
+	List<Action> actions() {
+		return this.actions;
 	}
 
-	private void leadership(boolean leader) {
-		if (leading() != leader) {
-			this.leadership = this.leadership.withLeading(leader);
+	/** Observes whether the local Raft node is currently the leader. */
+	void leadership(boolean leader) {
+		if (this.leading != leader) {
+			this.leading = leader;
+			this.confirmed = List.of();
+			this.attempt = null;
 			changed();
 		}
 	}
 
-	private void logged(Voters logged) {
-		if (!logged.equals(voters())) {
-			this.membership = this.membership.withVoters(logged);
-			this.membership = this.membership.withIdentity(identity().withVoters(logged.all()));
-			this.actions.add(new Action.SetVoters(identity().voters()));
-			if (identity().isVoter() && !this.run.hasFreePort()) {
+	/** Observes the voters of the latest configuration in the local Raft log. */
+	void logged(Voters logged) {
+		if (!logged.equals(this.voters)) {
+			this.voters = logged;
+			this.identity = this.identity.withVoters(logged.all());
+			this.actions.add(new Action.SetVoters(this.identity.voters()));
+			if (this.identity.isVoter() && !this.run.hasFreePort()) {
 				voteWith(logged.all());
 			}
 		}
 	}
 
-	private void bootstrapped(IdentityFile first) {
-		this.membership = this.membership.withIdentity(first);
-		this.membership = this.membership.withVoters(Voters.of(first.voters()));
-		this.membership = this.membership.withRole(Role.VOTER);
+	/** Observes that the data set of an {@link Action.Bootstrap} is on disk. */
+	void bootstrapped(IdentityFile first) {
+		this.identity = first;
+		this.voters = Voters.of(first.voters());
+		this.role = Role.VOTER;
 		this.actions.add(new Action.SetVoters(first.voters()));
 		this.actions.add(new Action.StartNode(this.run.restores() ? null : first.peer()));
 	}
@@ -138,21 +146,41 @@ final class VoterStep {
 	 * after the Raft node has started, because the leader starts sending log entries as
 	 * soon as this server reports the new identity.
 	 */
-	private void joined(IdentityFile joining) {
-		this.membership = this.membership.withIdentity(joining);
+	void joined(IdentityFile joining) {
+		this.identity = joining;
 		changed();
 		this.actions.add(Plain.DECIDE_AGAIN);
 	}
 
-	private void changeEnded(Action.ChangeVoters change, @Nullable String failure) {
+	/** Observes that an {@link Action.RememberData} has completed. */
+	void dataRemembered(boolean known) {
+		this.knowsData = known;
+	}
+
+	/**
+	 * Observes that the driver is about to submit a membership change to the Raft node.
+	 * The decision that requests the change must not record it as in progress. An earlier
+	 * action of that decision may fail, and the leader would then wait forever for a
+	 * change that was never submitted.
+	 */
+	void changeBegins(Action.ChangeVoters change) {
+		this.proposed = change.after();
+	}
+
+	/**
+	 * Observes the end of a membership change.
+	 * @param failure why the change failed, or {@code null} if it succeeded
+	 */
+	void changeEnded(Action.ChangeVoters change, @Nullable String failure) {
+		this.proposed = List.of();
 		if (failure != null) {
-			this.leadership = this.leadership.changeEnded(this.leadership.confirmed(),
-					new Attempt(change.since(), failure));
+			this.attempt = new Attempt(change.since(), failure);
 			return;
 		}
-		this.leadership = this.leadership.changeEnded(change.after(), null);
+		this.confirmed = change.after();
+		this.attempt = null;
 		if (!change.before().equals(change.after())) {
-			this.leadership = this.leadership.changedAt(this.now.nanos());
+			this.changedNanos = this.now.nanos();
 			this.actions.add(new Action.Announce(change.after()));
 		}
 		this.actions.add(Plain.DECIDE_AGAIN);
@@ -164,17 +192,17 @@ final class VoterStep {
 	 * wait for the next polling round.
 	 */
 	private void changed() {
-		this.leadership = this.leadership.changedAt(this.now.nanos());
+		this.changedNanos = this.now.nanos();
 		this.actions.add(Plain.ASK_OTHERS);
 	}
 
 	/**
 	 * Starts the Raft node, unless the reports of other servers must be checked first.
 	 */
-	private void start(StorageAccess.Data data) {
-		this.actions.add(new Action.SetVoters(identity().voters()));
+	void start(StorageAccess.Data data) {
+		this.actions.add(new Action.SetVoters(this.identity.voters()));
 		connectToNamed(List.of());
-		boolean alone = others().isEmpty();
+		boolean alone = this.others.isEmpty();
 		this.actions.add(new Action.HoldElections(!alone));
 		if (data.replaced()) {
 			becomeClient(REPLACED, null);
@@ -184,13 +212,13 @@ final class VoterStep {
 			// If this server is the only voter, it would become the leader immediately,
 			// possibly alongside another cluster. In that case resume() starts the node
 			// later, after checking the other listed servers.
-			if (alone || !identity().isOnlyVoter()) {
+			if (alone || !this.identity.isOnlyVoter()) {
 				this.actions.add(new Action.StartNode(null));
 			}
 		}
 		else if (alone) {
-			this.actions.add((this.startup.knowsData() && !this.run.restores()) ? Plain.REFUSE_EMPTY_START
-					: new Action.Bootstrap(identity()));
+			this.actions.add((this.knowsData && !this.run.restores()) ? Plain.REFUSE_EMPTY_START
+					: new Action.Bootstrap(this.identity));
 		}
 		else if (this.run.restores()) {
 			// Validate the backup now, so that a corrupt file fails the startup instead
@@ -206,21 +234,24 @@ final class VoterStep {
 	 * is then the only evidence that data exists, and it prevents the bootstrap of an
 	 * empty cluster.
 	 */
-	private void asked(ServerReport caller) {
+	void asked(ServerReport caller) {
 		if (dataSet() == 0 && caller.getBootstrapped() && caller.getHasVote()
 				&& caller.getListedList().equals(texts(this.run.listed()))) {
-			this.startup = this.startup.withAskedByVoter();
+			this.askedByVoter = true;
 		}
 	}
 
-	private void decide(Survey survey) {
-		boolean informed = leading() ? survey.answers()
-			.areComplete(this.before.otherVoters(), survey.down(), this.leadership.changedNanos(), this.now.nanos())
-				: survey.answers().areComplete(others(), survey.down(), this.run.createdNanos(), this.now.nanos());
+	/** Makes a decision, which is one pass through all rules. */
+	void decide(Survey survey) {
+		boolean informed = this.leading
+				? survey.answers()
+					.areComplete(this.before.otherVoters(), survey.down(), this.changedNanos, this.now.nanos())
+				: survey.answers().areComplete(this.others, survey.down(), this.run.createdNanos(), this.now.nanos());
 		Map<ServerAddress, ServerReport> reports = survey.answers().since(this.run.createdNanos());
 		connectToNamed(reports.values());
 		ServerReport leader = leader(reports.values());
-		Voters known = (leader != null && !leading()) ? Voters.of(peers(leader.getConfirmedVotersList())) : voters();
+		Voters known = (leader != null && !this.leading) ? Voters.of(peers(leader.getConfirmedVotersList()))
+				: this.voters;
 		VoterRules rules = this.before.rules(known, survey.store(), reports);
 		boolean hasData = this.before.hasData(survey.data());
 		rememberData(hasData, reports.values());
@@ -235,7 +266,7 @@ final class VoterStep {
 			this.actions.add(Plain.RETIRE);
 			waitingFor = REPLACED;
 		}
-		else if (leading()) {
+		else if (this.leading) {
 			lead(survey, informed);
 			waitingFor = withAttempt(rules.waitingFor());
 		}
@@ -246,11 +277,11 @@ final class VoterStep {
 				waitingFor = follow(survey, leader, rules);
 			}
 			this.actions.add(new Action.HoldElections((!informed && expectsAnswers(survey, rules, reports))
-					|| (leader != null && role() == Role.CLIENT)));
+					|| (leader != null && this.role == Role.CLIENT)));
 			electAfterRestart(survey, reports);
 		}
 		this.actions.add(new Action.Show(
-				Overviews.of(known.all(), leading() ? rules.listed() : this.run.listed(), reports), waitingFor));
+				Overviews.of(known.all(), this.leading ? rules.listed() : this.run.listed(), reports), waitingFor));
 		this.actions.add(Plain.STORE_IDENTITY);
 	}
 
@@ -277,7 +308,11 @@ final class VoterStep {
 		Set<ServerAddress> all = new TreeSet<>(near);
 		listed.forEach((other) -> all.add(ServerAddress.parse(other)));
 		all.addAll(PeerIds.addresses(peers(voting)));
-		connect(all);
+		all.remove(this.identity.server());
+		if (!List.copyOf(all).equals(this.others)) {
+			this.others = List.copyOf(all);
+			this.actions.add(new Action.Connect(this.others));
+		}
 	}
 
 	/**
@@ -286,9 +321,9 @@ final class VoterStep {
 	 * It is cleared when this server has received the data.
 	 */
 	private void rememberData(boolean hasData, Collection<ServerReport> reports) {
-		boolean knows = !hasData && (this.startup.knowsData() || this.startup.askedByVoter()
+		boolean knows = !hasData && (this.knowsData || this.askedByVoter
 				|| reports.stream().anyMatch((report) -> report.getBootstrapped() && report.getDataSet() == dataSet()));
-		if (knows != this.startup.knowsData()) {
+		if (knows != this.knowsData) {
 			this.actions.add(new Action.RememberData(knows));
 		}
 	}
@@ -304,12 +339,12 @@ final class VoterStep {
 		if (start instanceof Start.Join join && (dataSet() == 0 || dataSet() == join.dataSet())) {
 			if (!survey.data().nodeStarted()) {
 				ignoreBackup("this server receives its data from the other listed servers");
-				this.actions.add(new Action.Join(identity().joining(join.dataSet(), join.replaces())));
+				this.actions.add(new Action.Join(this.identity.joining(join.dataSet(), join.replaces())));
 				// The server adopts its role in the next decision, when its Raft node is
 				// running.
 				return NO_VOTE;
 			}
-			return Decision.proceed();
+			return Decision.PROCEED;
 		}
 		if (dataSet() != 0) {
 			// This server had started to join a different data set. Restart with a new
@@ -321,7 +356,7 @@ final class VoterStep {
 			return Reason.CALLER_NOT_LISTED.with(survey.unlistedCaller());
 		}
 		if (this.now.nanos() - this.run.createdNanos() > ServerReports.CALL_NANOS) {
-			this.actions.add(new Action.Bootstrap(identity()));
+			this.actions.add(new Action.Bootstrap(this.identity));
 		}
 		return Reason.BOOTSTRAPPING.with();
 	}
@@ -336,13 +371,13 @@ final class VoterStep {
 	 */
 	private Decision resume(Survey survey, VoterRules rules, Map<ServerAddress, ServerReport> reports) {
 		if (survey.data().nodeStarted()) {
-			return Decision.proceed();
+			return Decision.PROCEED;
 		}
-		List<ServerAddress> silent = others().stream()
+		List<ServerAddress> silent = this.others.stream()
 			.filter((other) -> !reports.containsKey(other) && !survey.absent().contains(other))
 			.toList();
 		Decision reason = rules.checkForeignData()
-			.then(() -> silent.isEmpty() ? Decision.proceed() : Reason.ONLY_VOTER_CHECKS_SERVERS.with(silent));
+			.then(() -> silent.isEmpty() ? Decision.PROCEED : Reason.ONLY_VOTER_CHECKS_SERVERS.with(silent));
 		if (reason.proceeds()) {
 			this.actions.add(new Action.StartNode(null));
 		}
@@ -354,21 +389,23 @@ final class VoterStep {
 	 * Proceeds if there is nothing to wait for.
 	 */
 	private Decision follow(Survey survey, @Nullable ServerReport leader, VoterRules rules) {
-		ServerAddress self = identity().server();
-		if (leader != null && leader.getConfirmedVotersList().contains(identity().peer().toString())) {
-			vote(isLoggedVoter() ? identity().voters() : peers(leader.getConfirmedVotersList()));
-			return Decision.proceed();
+		ServerAddress self = this.identity.server();
+		if (leader != null && leader.getConfirmedVotersList().contains(this.identity.peer().toString())) {
+			boolean logged = this.identity.voters().contains(this.identity.peer());
+			becomeVoter();
+			voteWith(logged ? this.identity.voters() : peers(leader.getConfirmedVotersList()));
+			return Decision.PROCEED;
 		}
-		if (leader == null && role() == Role.VOTER) {
-			return (survey.status().leader() == null) ? rules.withoutLeader() : Decision.proceed();
+		if (leader == null && this.role == Role.VOTER) {
+			return (survey.status().leader() == null) ? rules.withoutLeader() : Decision.PROCEED;
 		}
 		boolean unwanted = leader != null && !(this.run.listed().contains(self) && rules.mayList(self));
-		if (unwanted && identity().isVoter()) {
-			this.membership = this.membership.withRemoved(true);
+		if (unwanted && this.identity.isVoter()) {
+			this.identity = this.identity.withRemoved(true);
 		}
 		if (!this.run.listed().contains(self)) {
 			becomeClient(Reason.REMOVED.with(), leader);
-			return Decision.proceed();
+			return Decision.PROCEED;
 		}
 		String ofLeader = (leader != null) ? leader.getOverview().getWaitingFor() : "";
 		Decision reason = ((leader != null) ? rules.mayAdd(self) : rules.withoutLeader()).then(() -> ofLeader.isEmpty()
@@ -376,11 +413,11 @@ final class VoterStep {
 		// A server that acts as a client keeps that role until it can serve requests as
 		// a voter. Switching to JOINING in between would make a ready application report
 		// that it is not ready.
-		if (role() == Role.CLIENT || unwanted) {
+		if (this.role == Role.CLIENT || unwanted) {
 			becomeClient(reason, leader);
 		}
 		else {
-			this.membership = this.membership.withRole(Role.JOINING);
+			this.role = Role.JOINING;
 		}
 		return reason;
 	}
@@ -395,12 +432,12 @@ final class VoterStep {
 	 * the election.
 	 */
 	private boolean expectsAnswers(Survey survey, VoterRules rules, Map<ServerAddress, ServerReport> reports) {
-		if (this.startup.quorumNanos() == 0 && rules.hasQuorum()) {
-			this.startup = this.startup.withQuorumAt(this.now.nanos());
+		if (this.quorumNanos == 0 && rules.hasQuorum()) {
+			this.quorumNanos = this.now.nanos();
 		}
 		int answered = reports.size() - 1;
-		return this.startup.quorumNanos() == 0 || survey.connected() > answered
-				|| this.now.nanos() - this.startup.quorumNanos() < this.run.electionTimeout().toNanos() / 2;
+		return this.quorumNanos == 0 || survey.connected() > answered
+				|| this.now.nanos() - this.quorumNanos < this.run.electionTimeout().toNanos() / 2;
 	}
 
 	/**
@@ -410,14 +447,14 @@ final class VoterStep {
 	 */
 	private void electAfterRestart(Survey survey, Map<ServerAddress, ServerReport> reports) {
 		if (survey.status().leader() != null) {
-			this.startup = this.startup.withoutEarlyElection();
+			this.mayElectEarly = false;
 		}
 		// A server reports its last log index only if its Raft node is running and knows
 		// no leader.
-		if (this.startup.mayElectEarly() && role() == Role.VOTER && reports.keySet().containsAll(others())
+		if (this.mayElectEarly && this.role == Role.VOTER && reports.keySet().containsAll(this.others)
 				&& reports.values().stream().allMatch((report) -> report.getLastLogIndex() > 0)
 				&& Recovery.withMostRecentLog(reports.values()).equals(survey.answers().own())) {
-			this.startup = this.startup.withoutEarlyElection();
+			this.mayElectEarly = false;
 			this.actions.add(Plain.ELECT_NOW);
 		}
 	}
@@ -426,14 +463,14 @@ final class VoterStep {
 		if (mayChangeVoters()) {
 			// Use only reports that were requested after the last change. An older
 			// report may carry the server ID of a disk that has since been replaced.
-			VoterRules rules = this.before.rules(voters(), survey.store(),
-					survey.answers().since(this.leadership.changedNanos()));
-			changeTo(informed ? rules.next(identity().peer(), survey.random()) : null);
+			VoterRules rules = this.before.rules(this.voters, survey.store(),
+					survey.answers().since(this.changedNanos));
+			changeTo(informed ? rules.next(this.identity.peer(), survey.random()) : null);
 		}
 	}
 
 	private void becomeClient(Decision reason, @Nullable ServerReport leader) {
-		this.membership = this.membership.withRole(Role.CLIENT);
+		this.role = Role.CLIENT;
 		this.actions.add((leader != null)
 				? new Action.BecomeClient(reason, ServerAddress.parse(leader.getAddress()), leader.getTerm(),
 						PeerIds.addresses(peers(leader.getConfirmedVotersList())))
@@ -459,34 +496,19 @@ final class VoterStep {
 	}
 
 	/**
-	 * Sets the servers that this server stays connected to and polls for reports.
-	 */
-	private void connect(Set<ServerAddress> servers) {
-		List<ServerAddress> sorted = servers.stream()
-			.filter((server) -> !server.equals(identity().server()))
-			.sorted()
-			.toList();
-		if (!sorted.equals(others())) {
-			this.membership = this.membership.withOthers(sorted);
-			this.actions.add(new Action.Connect(sorted));
-		}
-	}
-
-	/**
 	 * Applies the voter role to this server, which is the leader, and returns whether it
 	 * may start a membership change. It may do so only if no change is in progress and
 	 * the current voters have been confirmed.
 	 */
 	private boolean mayChangeVoters() {
-		this.membership = this.membership.withRole(Role.VOTER);
-		this.membership = this.membership.withRemoved(false);
+		becomeVoter();
 		this.actions.add(new Action.HoldElections(false));
 		this.actions.add(Plain.VOTE_WITH_LOGGED);
-		List<PeerId> present = voters().current();
-		if (!this.leadership.proposed().isEmpty() || !voters().previous().isEmpty()) {
+		List<PeerId> present = this.voters.current();
+		if (!this.proposed.isEmpty() || !this.voters.previous().isEmpty()) {
 			return false;
 		}
-		if (!Set.copyOf(this.leadership.confirmed()).equals(Set.copyOf(present))) {
+		if (!Set.copyOf(this.confirmed).equals(Set.copyOf(present))) {
 			// Confirm the current voters by submitting a change that leaves them as they
 			// are. JRaft accepts such a request only if no other membership change is in
 			// progress.
@@ -503,10 +525,10 @@ final class VoterStep {
 	 */
 	private void changeTo(@Nullable List<PeerId> next) {
 		if (next == null) {
-			this.leadership = this.leadership.withAttempt(null);
+			this.attempt = null;
 		}
-		else if (next.contains(identity().peer())) {
-			change(voters().current(), next);
+		else if (next.contains(this.identity.peer())) {
+			change(this.voters.current(), next);
 		}
 		else {
 			// If the transfer fails, the next decision requests it again.
@@ -519,33 +541,25 @@ final class VoterStep {
 	 * there is one, to the leader's reason for waiting.
 	 */
 	private Decision withAttempt(Decision waitingFor) {
-		Attempt attempt = this.leadership.attempt();
-		if (waitingFor.proceeds() || attempt == null) {
+		if (waitingFor.proceeds() || this.attempt == null) {
 			return waitingFor;
 		}
-		String failure = attempt.failure();
-		return (failure != null) ? Reason.CHANGE_FAILED.with(waitingFor, attempt.since(), failure)
-				: Reason.CHANGE_IN_PROGRESS.with(waitingFor, attempt.since());
+		String failure = this.attempt.failure();
+		return (failure != null) ? Reason.CHANGE_FAILED.with(waitingFor, this.attempt.since(), failure)
+				: Reason.CHANGE_IN_PROGRESS.with(waitingFor, this.attempt.since());
 	}
 
 	private void change(List<PeerId> from, List<PeerId> to) {
-		Attempt attempt = Objects.requireNonNullElseGet(this.leadership.attempt(),
-				() -> new Attempt(Instant.ofEpochMilli(this.now.wallMillis()).truncatedTo(ChronoUnit.SECONDS), null));
-		this.leadership = this.leadership.withAttempt(attempt);
-		this.actions.add(new Action.ChangeVoters(from, to, attempt.since()));
+		if (this.attempt == null) {
+			this.attempt = new Attempt(Instant.ofEpochMilli(this.now.wallMillis()).truncatedTo(ChronoUnit.SECONDS),
+					null);
+		}
+		this.actions.add(new Action.ChangeVoters(from, to, this.attempt.since()));
 	}
 
-	private boolean isLoggedVoter() {
-		return identity().voters().contains(identity().peer());
-	}
-
-	/**
-	 * Adopts the voter role after the leader has confirmed that this server is a voter.
-	 */
-	private void vote(List<PeerId> peers) {
-		this.membership = this.membership.withRole(Role.VOTER);
-		this.membership = this.membership.withRemoved(false);
-		voteWith(peers);
+	private void becomeVoter() {
+		this.role = Role.VOTER;
+		this.identity = this.identity.withRemoved(false);
 	}
 
 	private void voteWith(List<PeerId> peers) {
@@ -553,27 +567,7 @@ final class VoterStep {
 	}
 
 	private long dataSet() {
-		return identity().dataSet();
-	}
-
-	private IdentityFile identity() {
-		return this.membership.identity();
-	}
-
-	private Role role() {
-		return this.membership.role();
-	}
-
-	private Voters voters() {
-		return this.membership.voters();
-	}
-
-	private List<ServerAddress> others() {
-		return this.membership.others();
-	}
-
-	private boolean leading() {
-		return this.leadership.leading();
+		return this.identity.dataSet();
 	}
 
 	static List<String> texts(List<?> servers) {
@@ -582,12 +576,6 @@ final class VoterStep {
 
 	static List<PeerId> peers(Collection<String> texts) {
 		return texts.stream().map(PeerId::parsePeer).toList();
-	}
-
-	/**
-	 * The result of a step: the next state, and the actions to execute in list order.
-	 */
-	record Result(VoterState state, List<Action> actions) {
 	}
 
 }

@@ -2,11 +2,11 @@
  * Decides which servers are Raft voters. This includes bootstrapping a cluster, changing
  * its membership, and recovering it after the loss of a majority.
  * <p>
- * Start reading at {@code VoterStep}. It is a pure function that takes a
- * {@code VoterState}, an {@code Observation} and the current time, and returns the next
- * state and a list of {@code Action}s. Its rules are based on the status <i>reports</i>
- * that the servers exchange ({@code ServerReports}). One pass through these rules is
- * called a <i>decision</i>.
+ * Start reading at {@code VoterStep}. It has no side effects, and turns a
+ * {@code VoterState}, an observation and the current time into the next state and a list
+ * of {@code Action}s. Its rules are based on the status <i>reports</i> that the servers
+ * exchange ({@code ServerReports}). One pass through these rules is called a
+ * <i>decision</i>.
  * <p>
  * Two identifiers appear throughout the package. A <i>server ID</i> is chosen when a data
  * directory is created, so a server that loses its disk comes back with a different ID. A
@@ -28,7 +28,7 @@
  * leaves its files to the operator.
  * <p>
  * A rule returns a {@code Decision}, which is either to proceed or to wait for a
- * {@code Reason}. Only {@code Messages} knows the text for each reason.
+ * {@code Reason}. Each reason has a message for operators.
  * <p>
  * {@link io.submarine.cluster.internal.server.voters.VoterDriver} collects the
  * observations and executes the actions. Its {@code VoterMachine} holds the current

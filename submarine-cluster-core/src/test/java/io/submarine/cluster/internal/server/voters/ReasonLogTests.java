@@ -40,9 +40,9 @@ class ReasonLogTests {
 	}
 
 	private void waitFor(Decision decision, long duration) {
-		this.log.waiting(Messages.of(decision), decision.isRoutine(), this.nanos, QUIET);
+		this.log.waiting(decision.message(), decision.isRoutine(), this.nanos, QUIET);
 		this.nanos += duration;
-		this.log.waiting(Messages.of(decision), decision.isRoutine(), this.nanos, QUIET);
+		this.log.waiting(decision.message(), decision.isRoutine(), this.nanos, QUIET);
 	}
 
 	private static List<String> lines(CapturedOutput output) {

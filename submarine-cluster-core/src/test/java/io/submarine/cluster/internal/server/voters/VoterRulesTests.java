@@ -165,7 +165,7 @@ class VoterRulesTests {
 	}
 
 	private static String message(Decision decision) {
-		return decision.proceeds() ? null : Messages.of(decision);
+		return decision.proceeds() ? null : decision.message();
 	}
 
 	private VoterRules rules(List<PeerId> voters) {
