@@ -38,7 +38,7 @@ import io.submarine.cluster.internal.support.concurrent.Clock;
  * operators. The view omits transient entries, because they contain session IDs and
  * tokens.
  */
-public final class StateView implements ReplicaView {
+public record StateView(ClusterState state) implements ReplicaView {
 
 	private static final int MAX_KEYS = 10;
 
@@ -49,12 +49,6 @@ public final class StateView implements ReplicaView {
 		.setEvents(true)
 		.setMemberChanges(true)
 		.build();
-
-	private final ClusterState state;
-
-	public StateView(ClusterState state) {
-		this.state = state;
-	}
 
 	public static ServerStats.Store store(ClusterState state) {
 		return new ServerStats.Store(state.entryCount(), state.storeBytes(), state.limits().getMaxStoreBytes(),

@@ -2,6 +2,8 @@ package io.submarine.cluster.internal.server.liveness;
 
 import java.util.function.LongSupplier;
 
+import com.google.errorprone.annotations.concurrent.GuardedBy;
+
 /**
  * Provides the <em>log time</em>, which is the timestamp that the leader assigns to log
  * entries and that determines when key-value entries with a time to live expire. Each
@@ -27,20 +29,24 @@ public final class LogClock implements LongSupplier {
 	 * The log time minus the monotonic clock, or {@link Long#MIN_VALUE} while the offset
 	 * is unknown.
 	 */
+	@GuardedBy("this")
 	private long offset = Long.MIN_VALUE;
 
 	/**
 	 * The leader's system time minus the log time, as recorded in the last applied log
 	 * entry.
 	 */
+	@GuardedBy("this")
 	private long wallOffset;
 
 	/**
 	 * Whether this server has finished replaying old log entries, so that any log entry
 	 * applied from now on has a recent timestamp.
 	 */
+	@GuardedBy("this")
 	private boolean caughtUp;
 
+	@GuardedBy("this")
 	private boolean appliedNewEntry;
 
 	public LogClock(LongSupplier wallClock, LongSupplier runningMillis) {

@@ -6,6 +6,8 @@ import java.util.concurrent.TimeUnit;
 
 import io.submarine.cluster.internal.support.concurrent.Clock;
 
+import com.google.errorprone.annotations.concurrent.GuardedBy;
+
 /**
  * Decides whether a server is <em>resting</em>. A server that forms a cluster on its own
  * has no other server to monitor, so it stops its frequent checks when it has had no work
@@ -36,8 +38,10 @@ public final class RestState {
 
 	private volatile boolean resting;
 
+	@GuardedBy("this")
 	private long wokenNanos;
 
+	@GuardedBy("this")
 	private CompletableFuture<Void> end = CompletableFuture.completedFuture(null);
 
 	/**
@@ -86,6 +90,7 @@ public final class RestState {
 		return this.resting ? Long.MAX_VALUE : Liveness.IDLE_TICK_NANOS;
 	}
 
+	@GuardedBy("this")
 	private void setResting(boolean rests) {
 		if (rests && !this.resting) {
 			this.end = new CompletableFuture<>();

@@ -5,7 +5,6 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Collection;
 import java.util.List;
-import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.BiConsumer;
@@ -50,7 +49,7 @@ public final class JRaftClusterServer implements MonitoredServer {
 	 */
 	private final ServerLifecycle<ServerRuntime> lifecycle;
 
-	private final ServerCalls.Local local;
+	private final ServerCalls local;
 
 	private final Node node = NodeHandle.to(this::currentNode);
 
@@ -65,7 +64,11 @@ public final class JRaftClusterServer implements MonitoredServer {
 		this.settings = settings;
 		this.context = new ServerContext(settings, transport, freeSpace);
 		this.lifecycle = new RuntimeFactory(this.context).lifecycle();
-		this.local = new ServerCalls.Local(this, this.lifecycle);
+		this.local = new ServerCalls(this.context, this.lifecycle, true);
+	}
+
+	private Optional<ServerParts> running() {
+		return Optional.ofNullable(this.local.parts());
 	}
 
 	@Override
@@ -79,27 +82,22 @@ public final class JRaftClusterServer implements MonitoredServer {
 	 */
 	@Override
 	public ServerAddress address() {
-		ServerParts server = this.local.parts();
-		return (server != null) ? server.address() : this.settings.self();
+		return this.local.address();
 	}
 
 	@Override
 	public ClusterView view() {
-		ServerParts server = this.local.parts();
-		return (server != null) ? server.status().view()
-				: Objects.requireNonNull(this.context.viewWithoutRuntime().get());
+		return this.local.view();
 	}
 
 	@Override
 	public ServerStats stats() {
-		ServerParts server = this.local.parts();
-		return (server != null) ? server.stats() : ServerStats.NONE;
+		return running().map(ServerParts::stats).orElse(ServerStats.NONE);
 	}
 
 	@Override
 	public @Nullable String failure() {
-		ServerParts server = this.local.parts();
-		return (server != null) ? server.status().failure() : null;
+		return running().map((server) -> server.status().failure()).orElse(null);
 	}
 
 	@Override
@@ -185,10 +183,7 @@ public final class JRaftClusterServer implements MonitoredServer {
 
 	@Override
 	public void avoidLeadership(boolean avoid) {
-		ServerParts server = this.local.parts();
-		if (server == null) {
-			throw new IllegalStateException("This server is not running");
-		}
+		ServerParts server = running().orElseThrow(() -> new IllegalStateException("This server is not running"));
 		this.context.avoidsLeadership().set(avoid);
 		server.avoidLeadership(avoid);
 	}
@@ -200,14 +195,12 @@ public final class JRaftClusterServer implements MonitoredServer {
 
 	@Override
 	public List<ServerAddress> reachableServers() {
-		ServerParts server = this.local.parts();
-		return (server != null) ? server.node().alive() : List.of();
+		return running().map((server) -> server.node().alive()).orElse(List.of());
 	}
 
 	@Override
 	public Optional<ReplicaView> replica() {
-		ServerParts server = this.local.parts();
-		return (server != null) ? Optional.of(new StateView(server.state())) : Optional.empty();
+		return running().map((server) -> new StateView(server.state()));
 	}
 
 	@Override
@@ -222,11 +215,7 @@ public final class JRaftClusterServer implements MonitoredServer {
 
 	@Override
 	public InputStream openBackup(boolean local) {
-		ServerParts server = this.local.parts();
-		if (server == null) {
-			throw Backup.refused("this server is not running", null);
-		}
-		return server.openBackup(local);
+		return running().orElseThrow(() -> Backup.refused("this server is not running", null)).openBackup(local);
 	}
 
 	@Override
@@ -245,8 +234,7 @@ public final class JRaftClusterServer implements MonitoredServer {
 	}
 
 	@Nullable Node currentNode() {
-		ServerParts server = this.local.parts();
-		return (server != null) ? server.node().node() : null;
+		return running().map((server) -> server.node().node()).orElse(null);
 	}
 
 	@Override
@@ -256,8 +244,7 @@ public final class JRaftClusterServer implements MonitoredServer {
 
 	@Override
 	public VotersView voters() {
-		ServerParts server = this.local.parts();
-		return (server != null) ? server.reporter().view() : VotersView.NONE;
+		return running().map((server) -> server.reporter().view()).orElse(VotersView.NONE);
 	}
 
 	@Override

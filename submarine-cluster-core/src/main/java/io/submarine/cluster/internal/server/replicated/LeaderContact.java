@@ -7,11 +7,8 @@ import org.jspecify.annotations.Nullable;
 import io.submarine.cluster.ServerAddress;
 import io.submarine.cluster.internal.server.ServerStatus;
 import io.submarine.cluster.internal.server.liveness.Liveness;
-import io.submarine.cluster.internal.server.raft.RaftNode;
-import io.submarine.cluster.internal.server.read.Replica;
 import io.submarine.cluster.internal.server.read.StateReader;
 import io.submarine.cluster.internal.support.concurrent.Clock;
-import io.submarine.cluster.internal.transport.raft.RaftTransport;
 
 /**
  * Detects a follower that receives heartbeats from the Raft leader but still cannot serve
@@ -22,19 +19,13 @@ import io.submarine.cluster.internal.transport.raft.RaftTransport;
  */
 final class LeaderContact {
 
-	private final ServerSettings settings;
+	private static final String NO_RESPONSE = "this server receives messages from the Raft leader %s, but its calls to "
+			+ "the leader get no response. Check the leader's DNS record, and the network and firewalls between the two servers";
 
-	private final StatusTracker status;
+	private static final String NO_ENTRIES = "this server is waiting for writes that the Raft leader %s has already "
+			+ "committed. Either a snapshot is being transferred, or the disk or network is slow";
 
-	private final RaftNode node;
-
-	private final RaftTransport raft;
-
-	private final Replica replica;
-
-	private final StateReader reader;
-
-	private final Liveness liveness;
+	private final ServerParts parts;
 
 	private final StallTimer reads = new StallTimer();
 
@@ -46,15 +37,8 @@ final class LeaderContact {
 
 	private long checkedNanos = Clock.SYSTEM.nanoTime();
 
-	LeaderContact(ServerSettings settings, StatusTracker status, RaftNode node, RaftTransport raft, Replica replica,
-			StateReader reader, Liveness liveness) {
-		this.settings = settings;
-		this.status = status;
-		this.node = node;
-		this.raft = raft;
-		this.replica = replica;
-		this.reader = reader;
-		this.liveness = liveness;
+	LeaderContact(ServerParts parts) {
+		this.parts = parts;
 	}
 
 	/**
@@ -67,7 +51,7 @@ final class LeaderContact {
 	boolean check(long nowNanos) {
 		long elapsed = Math.min(nowNanos - this.checkedNanos, Liveness.IDLE_TICK_NANOS);
 		this.checkedNanos = nowNanos;
-		ServerStatus status = this.status.now();
+		ServerStatus status = this.parts.status().now();
 		ServerAddress followed = (status.leading() || status.client()) ? null : status.leader();
 		boolean same = Objects.equals(followed, this.leader);
 		this.leader = followed;
@@ -77,33 +61,23 @@ final class LeaderContact {
 			this.entries.reset();
 			return true;
 		}
-		// Record progress before advancing the timers. Otherwise a server that has just
-		// caught up would be taken out of service again.
-		this.renewals.update(this.liveness.awaitsLeader(), this.liveness.leaderResponseCount());
-		this.reads.update(this.reader.awaitsLeader() || this.raft.isDown(followed), this.reader.leaderResponseCount());
-		this.entries.update(this.reader.awaitsEntries(), this.replica.appliedIndex());
-		long limit = this.settings.quorumLossAfter().plus(this.node.timeoutExtension()).toNanos();
-		boolean renewalsFail = this.renewals.advance(elapsed) > limit;
-		boolean readsFail = this.reads.advance(elapsed) > limit;
-		boolean entriesMissing = this.entries.advance(elapsed) > limit;
-		if (this.status.stalenessMillis() > this.settings.electionTimeout().toMillis() / 2) {
+		Liveness liveness = this.parts.liveness();
+		StateReader reader = this.parts.reader();
+		long limit = this.parts.settings().quorumLossAfter().plus(this.parts.node().timeoutExtension()).toNanos();
+		boolean renewalsFail = this.renewals.observe(elapsed, liveness.awaitsLeader(),
+				liveness.leaderResponseCount()) > limit;
+		boolean readsFail = this.reads.observe(elapsed, reader.awaitsLeader() || this.parts.raft().isDown(followed),
+				reader.leaderResponseCount()) > limit;
+		boolean entriesMissing = this.entries.observe(elapsed, reader.awaitsEntries(),
+				this.parts.replica().appliedIndex()) > limit;
+		if (this.parts.status().stalenessMillis() > this.parts.settings().electionTimeout().toMillis() / 2) {
 			// The leader's heartbeats have stopped as well, so an election will resolve
 			// the problem.
 			return !renewalsFail;
 		}
-		if (renewalsFail || readsFail) {
-			this.status.outOfTouch(followed,
-					("this server receives messages from the Raft leader %s, but its calls to the leader get "
-							+ "no response. Check the leader's DNS record, and the network and firewalls between the "
-							+ "two servers")
-						.formatted(followed));
-		}
-		else if (entriesMissing) {
-			this.status
-				.outOfTouch(followed,
-						("this server is waiting for writes that the Raft leader %s has already committed. Either "
-								+ "a snapshot is being transferred, or the disk or network is slow")
-							.formatted(followed));
+		if (renewalsFail || readsFail || entriesMissing) {
+			String reason = (renewalsFail || readsFail) ? NO_RESPONSE : NO_ENTRIES;
+			this.parts.status().outOfTouch(followed, reason.formatted(followed));
 		}
 		return !renewalsFail;
 	}

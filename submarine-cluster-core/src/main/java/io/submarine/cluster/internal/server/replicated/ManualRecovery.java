@@ -4,7 +4,6 @@ import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.util.Collection;
 import java.util.List;
-import java.util.concurrent.locks.LockSupport;
 
 import org.slf4j.Logger;
 
@@ -12,8 +11,9 @@ import io.submarine.cluster.ServerAddress;
 import io.submarine.cluster.internal.server.lifecycle.ServerLifecycle;
 import io.submarine.cluster.internal.server.storage.ServerStartException;
 import io.submarine.cluster.internal.server.voters.VoterRules;
-import io.submarine.cluster.internal.support.concurrent.Clock;
 import io.submarine.cluster.internal.support.concurrent.Loggers;
+
+import com.google.common.util.concurrent.Uninterruptibles;
 
 /**
  * Makes a server the only voter of its cluster after an operator has confirmed that the
@@ -41,11 +41,7 @@ final class ManualRecovery {
 		// A recovery releases all locks, but the lost servers may have confirmed a lock
 		// just before they were lost. Wait until no holder can still consider its lock
 		// valid.
-		long delay = server.reports().recoveryDelay().toNanos();
-		long end = Clock.SYSTEM.nanoTime() + delay;
-		for (long left = delay; left > 0; left = end - Clock.SYSTEM.nanoTime()) {
-			LockSupport.parkNanos(left);
-		}
+		Uninterruptibles.sleepUninterruptibly(server.reports().recoveryDelay());
 		if (lifecycle.runtime() != runtime) {
 			throw new IllegalStateException(INTERRUPTED);
 		}

@@ -2,8 +2,6 @@ package io.submarine.cluster.internal.server.replicated;
 
 import java.io.IOException;
 import java.nio.file.Path;
-import java.util.concurrent.Executor;
-import java.util.function.LongSupplier;
 
 import com.alipay.sofa.jraft.Closure;
 import com.alipay.sofa.jraft.Iterator;
@@ -22,7 +20,6 @@ import org.slf4j.Logger;
 
 import io.submarine.cluster.internal.protocol.CommandBatch;
 import io.submarine.cluster.internal.server.Instrumentation;
-import io.submarine.cluster.internal.server.lifecycle.ServerFailure;
 import io.submarine.cluster.internal.server.liveness.LogClock;
 import io.submarine.cluster.internal.server.raft.Proposal;
 import io.submarine.cluster.internal.server.read.Replica;
@@ -33,7 +30,6 @@ import io.submarine.cluster.internal.state.ClusterState;
 import io.submarine.cluster.internal.state.ClusterStateMachine;
 import io.submarine.cluster.internal.state.ClusterStateMachine.Applied;
 import io.submarine.cluster.internal.support.concurrent.Loggers;
-import io.submarine.cluster.internal.support.concurrent.Ticker;
 
 /**
  * The state machine that JRaft drives. It applies the Raft log to the {@link Replica},
@@ -49,43 +45,24 @@ final class RaftStateMachine extends StateMachineAdapter {
 
 	private static final Logger logger = Loggers.get(RaftStateMachine.class);
 
-	private final ServerSettings settings;
-
-	private final Replica replica;
+	private final ServerParts parts;
 
 	private final LogClock clock;
-
-	private final SnapshotFiles snapshotFiles;
-
-	private final LongSupplier dataSet;
 
 	private final ApplyListener applyListener;
 
 	private final RoleChanges roles;
 
-	private final Executor background;
-
-	private final Ticker ticker;
-
-	private final ServerFailure failure;
-
 	private final Instrumentation instrumentation;
 
 	private volatile @Nullable Thread thread;
 
-	RaftStateMachine(ServerSettings settings, Replica replica, LogClock clock, SnapshotFiles snapshotFiles,
-			LongSupplier dataSet, ApplyListener applyListener, RoleChanges roles, Executor background, Ticker ticker,
-			ServerFailure failure, Instrumentation instrumentation) {
-		this.settings = settings;
-		this.replica = replica;
+	RaftStateMachine(ServerParts parts, LogClock clock, ApplyListener applyListener, RoleChanges roles,
+			Instrumentation instrumentation) {
+		this.parts = parts;
 		this.clock = clock;
-		this.snapshotFiles = snapshotFiles;
-		this.dataSet = dataSet;
 		this.applyListener = applyListener;
 		this.roles = roles;
-		this.background = background;
-		this.ticker = ticker;
-		this.failure = failure;
 		this.instrumentation = instrumentation;
 	}
 
@@ -114,10 +91,10 @@ final class RaftStateMachine extends StateMachineAdapter {
 				// first as a failure that allows a restart. Any other exception would
 				// recur when the log is replayed, so it is permanent.
 				if (ex instanceof Error) {
-					this.failure.report(ex);
+					this.parts.failure().report(ex);
 				}
 				String detail = "log entry %s could not be applied: %s".formatted(entries.getIndex(), ex);
-				this.failure.report(detail, ex, true);
+				this.parts.failure().report(detail, ex, true);
 				entries.setErrorAndRollback(1, new Status(RaftError.ESTATEMACHINE, "%s", detail));
 				return;
 			}
@@ -134,7 +111,7 @@ final class RaftStateMachine extends StateMachineAdapter {
 		GroupCommit.LogEntry proposed = (entry.done() instanceof Proposal proposal) ? proposal.entry() : null;
 		CommandBatch batch = (proposed != null) ? proposed.content()
 				: CommandBatch.parseFrom(entry.getData().duplicate());
-		ClusterState before = this.replica.state();
+		ClusterState before = this.parts.replica().state();
 		Applied applied = ClusterStateMachine.apply(before, batch);
 		this.clock.applied(applied.state().timeMillis(), applied.state().wallOffsetMillis());
 		applied.faults()
@@ -143,12 +120,12 @@ final class RaftStateMachine extends StateMachineAdapter {
 						+ "same way on every server.", entry.getIndex(), fault));
 		// Stop here, because from this log entry on, newer releases apply commands that
 		// this release would reject.
-		if (applied.state().formatLevel() > this.settings.formatLevel()) {
+		if (applied.state().formatLevel() > this.parts.settings().formatLevel()) {
 			throw new IllegalStateException(
 					"the cluster now uses format level %s, which requires a newer release than this server is running"
 						.formatted(applied.state().formatLevel()));
 		}
-		this.replica.publish(applied.state(), entry.getIndex());
+		this.parts.replica().publish(applied.state(), entry.getIndex());
 		this.applyListener.applied(before, applied, entry.getIndex());
 		if (proposed != null) {
 			this.applyListener.appliedAsLeader(applied.replies());
@@ -163,8 +140,8 @@ final class RaftStateMachine extends StateMachineAdapter {
 
 	@Override
 	public void onSnapshotSave(SnapshotWriter writer, Closure done) {
-		ClusterState state = this.replica.state();
-		this.background.execute(() -> {
+		ClusterState state = this.parts.replica().state();
+		this.parts.threads().background().execute(() -> {
 			// JRaft cannot stop until the callback has run, so it also runs after an
 			// Error.
 			Status status = new Status(RaftError.EINTERNAL, "the snapshot was aborted");
@@ -180,8 +157,8 @@ final class RaftStateMachine extends StateMachineAdapter {
 	private Status save(ClusterState state, SnapshotWriter writer) {
 		try {
 			long begin = this.instrumentation.begin();
-			this.snapshotFiles.write(state, Path.of(writer.getPath()), writer.getCurrentMeta(),
-					this.dataSet.getAsLong());
+			this.parts.snapshotFiles()
+				.write(state, Path.of(writer.getPath()), writer.getCurrentMeta(), this.parts.voters().dataSet());
 			SnapshotFiles.NAMES.forEach(writer::addFile);
 			this.instrumentation.snapshotWritten(begin);
 			return Status.OK();
@@ -199,29 +176,28 @@ final class RaftStateMachine extends StateMachineAdapter {
 		Path folder = Path.of(snapshot.getPath());
 		try {
 
-			this.replica.publish(this.snapshotFiles.read(folder, this.dataSet.getAsLong()),
-					snapshot.load().getLastIncludedIndex());
-
-			ClusterState loaded = this.replica.state();
+			ClusterState loaded = this.parts.snapshotFiles().read(folder, this.parts.voters().dataSet());
+			long index = snapshot.load().getLastIncludedIndex();
+			this.parts.replica().publish(loaded, index);
 			this.clock.loaded(loaded.timeMillis(), loaded.wallOffsetMillis());
-			this.applyListener.loaded(loaded, this.replica.appliedIndex());
+			this.applyListener.loaded(loaded, index);
 
 			published(0, 0, 0);
 			return true;
 		}
 		catch (ServerStartException ex) {
-			this.failure.report(ex.messageWithAction());
+			this.parts.failure().report(ex.messageWithAction());
 			return false;
 		}
 		catch (Error ex) {
-			this.failure.report(ex);
+			this.parts.failure().report(ex);
 			return false;
 		}
 	}
 
 	@Override
 	public void onLeaderStart(long term) {
-		this.applyListener.countEventsAfter(this.replica.state().revision());
+		this.applyListener.countEventsAfter(this.parts.replica().state().revision());
 		guarded(() -> this.roles.leaderStarted(term));
 	}
 
@@ -250,7 +226,7 @@ final class RaftStateMachine extends StateMachineAdapter {
 
 	@Override
 	public void onError(RaftException error) {
-		this.failure.report("the Raft node stopped with the error " + error.getStatus());
+		this.parts.failure().report("the Raft node stopped with the error " + error.getStatus());
 	}
 
 	/**
@@ -266,9 +242,9 @@ final class RaftStateMachine extends StateMachineAdapter {
 			logger.error("The server failed to handle an event from its Raft node", ex);
 		}
 		catch (Error ex) {
-			this.failure.report(ex);
+			this.parts.failure().report(ex);
 		}
-		this.ticker.tickSoon();
+		this.parts.ticker().tickSoon();
 	}
 
 }

@@ -7,14 +7,8 @@ import com.alipay.sofa.jraft.entity.PeerId;
 
 import io.submarine.cluster.internal.protocol.Query;
 import io.submarine.cluster.internal.protocol.RequestRefusals;
-import io.submarine.cluster.internal.server.liveness.Liveness;
 import io.submarine.cluster.internal.server.liveness.LogClock;
-import io.submarine.cluster.internal.server.raft.LeadershipTransfer;
-import io.submarine.cluster.internal.server.raft.RaftNode;
 import io.submarine.cluster.internal.server.read.PendingRead;
-import io.submarine.cluster.internal.server.read.StateReader;
-import io.submarine.cluster.internal.server.voters.VoterDriver;
-import io.submarine.cluster.internal.server.write.GroupCommit;
 import io.submarine.cluster.internal.support.concurrent.Clock;
 
 /**
@@ -26,21 +20,9 @@ final class RoleChanges {
 
 	private static final long CATCH_UP_NANOS = TimeUnit.SECONDS.toNanos(5);
 
-	private final RaftNode node;
-
-	private final StatusTracker status;
-
-	private final VoterDriver voters;
+	private final ServerParts parts;
 
 	private final LogClock clock;
-
-	private final GroupCommit commits;
-
-	private final StateReader reader;
-
-	private final Liveness liveness;
-
-	private final LeadershipTransfer transfer;
 
 	private final ClusterConfigurer configurer;
 
@@ -52,16 +34,9 @@ final class RoleChanges {
 	 */
 	private long waitingTerm;
 
-	RoleChanges(RaftNode node, StatusTracker status, VoterDriver voters, LogClock clock, GroupCommit commits,
-			StateReader reader, Liveness liveness, LeadershipTransfer transfer, ClusterConfigurer configurer) {
-		this.node = node;
-		this.status = status;
-		this.voters = voters;
+	RoleChanges(ServerParts parts, LogClock clock, ClusterConfigurer configurer) {
+		this.parts = parts;
 		this.clock = clock;
-		this.commits = commits;
-		this.reader = reader;
-		this.liveness = liveness;
-		this.transfer = transfer;
 		this.configurer = configurer;
 	}
 
@@ -71,55 +46,55 @@ final class RoleChanges {
 	 */
 	void leaderStarted(long term) {
 		this.waitingTerm = term;
-		this.voters.decideSoon();
+		this.parts.voters().decideSoon();
 		lead();
 	}
 
 	void configurationCommitted() {
 		// Ignore this event during node startup, when it only reports the configuration
 		// stored in the snapshot.
-		if (this.node.isStarted()) {
-			this.voters.decideSoon();
+		if (this.parts.node().isStarted()) {
+			this.parts.voters().decideSoon();
 			lead();
 		}
 	}
 
 	private void lead() {
 		long term = this.waitingTerm;
-		if (term != 0 && this.voters.isBootstrapped()) {
+		if (term != 0 && this.parts.voters().isBootstrapped()) {
 			this.waitingTerm = 0;
 			this.clock.caughtUp();
-			this.liveness.startLeading(term);
-			this.node.leaderStarted(term);
-			this.commits.startLeading(term);
+			this.parts.liveness().startLeading(term);
+			this.parts.node().leaderStarted(term);
+			this.parts.commits().startLeading(term);
 			// The format level determines the first revision of a new cluster, so it must
 			// precede the writes of clients.
 			this.configurer.configure();
-			this.status.becameLeader(term);
-			this.reader.advanced();
+			this.parts.status().becameLeader(term);
+			this.parts.reader().advanced();
 		}
 	}
 
 	void leaderStopped(boolean quorumTimedOut) {
 		this.waitingTerm = 0;
 		if (quorumTimedOut) {
-			this.node.quorumLost();
+			this.parts.node().quorumLost();
 		}
-		this.status.leaderLost();
-		this.liveness.stopLeading();
-		this.reader.leadershipLost(RequestRefusals.notLeader(null));
-		this.commits.stopLeading();
-		this.voters.decideSoon();
+		this.parts.status().leaderLost();
+		this.parts.liveness().stopLeading();
+		this.parts.reader().leadershipLost(RequestRefusals.notLeader(null));
+		this.parts.commits().stopLeading();
+		this.parts.voters().decideSoon();
 	}
 
 	void startedFollowing(PeerId leader, long term) {
-		this.status.follows(leader, term);
-		this.transfer.succeeded();
+		this.parts.status().follows(leader, term);
+		this.parts.transfer().succeeded();
 		catchUp();
 	}
 
 	void stoppedFollowing() {
-		this.status.leaderLost();
+		this.parts.status().leaderLost();
 	}
 
 	/**
@@ -128,14 +103,15 @@ final class RoleChanges {
 	 * periodically.
 	 */
 	void catchUp() {
-		if (this.status.canCatchUp() && this.voters.hasVote() && this.status.leader() != null
+		if (this.parts.status().canCatchUp() && this.parts.voters().hasVote() && this.parts.status().leader() != null
 				&& this.catchingUp.compareAndSet(false, true)) {
-			this.reader.await(Query.Consistency.LINEARIZABLE, 0, null,
-					new PendingRead(Clock.SYSTEM.nanoTime() + CATCH_UP_NANOS, () -> {
-						this.clock.caughtUp();
-						this.status.caughtUp();
-						this.catchingUp.set(false);
-					}, (refusal) -> this.catchingUp.set(false)));
+			this.parts.reader()
+				.await(Query.Consistency.LINEARIZABLE, 0, null,
+						new PendingRead(Clock.SYSTEM.nanoTime() + CATCH_UP_NANOS, () -> {
+							this.clock.caughtUp();
+							this.parts.status().caughtUp();
+							this.catchingUp.set(false);
+						}, (refusal) -> this.catchingUp.set(false)));
 		}
 	}
 

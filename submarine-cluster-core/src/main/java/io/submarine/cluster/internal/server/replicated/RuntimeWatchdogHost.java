@@ -5,6 +5,7 @@ import java.lang.management.ThreadMXBean;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.function.Supplier;
 
 import com.alipay.sofa.jraft.entity.PeerId;
 import org.jspecify.annotations.Nullable;
@@ -29,8 +30,8 @@ import io.submarine.cluster.internal.transport.raft.PeerIds;
  * Gives the {@link Watchdog} access to the other components of the server.
  */
 record RuntimeWatchdogHost(RaftNode node, Replicators replicators, DataDirectory directory, Replica replica,
-		ServerReports reports, StatusTracker status, GroupCommit commits, RaftStateMachine stateMachine, Ticker ticker,
-		RestState rest, ClusterPort port) implements Watchdog.Host {
+		ServerReports reports, StatusTracker status, GroupCommit commits, Supplier<@Nullable Thread> applyThread,
+		Ticker ticker, RestState rest, ClusterPort port) implements Watchdog.Host {
 
 	@Override
 	public Watchdog.Progress progress() {
@@ -89,7 +90,7 @@ record RuntimeWatchdogHost(RaftNode node, Replicators replicators, DataDirectory
 
 	@Override
 	public @Nullable Thread stateMachineThread() {
-		return this.stateMachine.thread();
+		return this.applyThread.get();
 	}
 
 	@Override

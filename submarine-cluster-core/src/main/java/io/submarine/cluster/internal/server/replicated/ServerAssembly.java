@@ -130,7 +130,7 @@ final class ServerAssembly {
 		open.push(port::close);
 		RaftTransport raft = new RaftTransport(port, ticker.timeoutExtension());
 		RaftEnvironment.registerProcessors(raft.server(), threads.raft(), threads.entries());
-		ClusterService calls = new ServerCalls(lifecycle);
+		ClusterService calls = new ServerCalls(context, lifecycle, false);
 		port.serve(calls);
 		raft.serveKeepAlives(calls);
 
@@ -206,14 +206,6 @@ final class ServerAssembly {
 				initialState, status, failure, ticker, threads.raft(), this::startNode, this::restartAsNew);
 		VoterDriver voters = new VoterDriver(run, identity, KnownData.isRemembered(root), node, raft, host, host,
 				reports, threads.background(), threads.raft(), Clock.SYSTEM, new Random());
-		ClusterConfigurer configurer = new ClusterConfigurer(settings, replica, reports, voters, commits);
-		RoleChanges roles = new RoleChanges(node, status, voters, clock, commits, reader, liveness, transfer,
-				configurer);
-		ApplyListener applyListener = new ApplyListener(status, this.checksums, reader, liveness, snapshots,
-				new ApplyEffects(relay, ClusterState::history, instrumentation));
-		this.stateMachine = new RaftStateMachine(settings, replica, clock, snapshotFiles, voters::dataSet,
-				applyListener, roles, threads.background(), ticker, failure, instrumentation);
-
 		int maxCommandBytes = transport.limits().messageBytes() - MESSAGE_OVERHEAD
 				- Math.toIntExact(settings.writes().maxBatchBytes());
 		RequestHandler requests = new RequestHandler(settings,
@@ -221,18 +213,24 @@ final class ServerAssembly {
 				failure, rest, voters, reports, replica, commits, snapshots, liveness, relay);
 		Watchdog watchdog = new Watchdog(settings,
 				new RuntimeWatchdogHost(node, replicators, directory, replica, reports, status, commits,
-						this.stateMachine, ticker, rest, port),
+						this::stateMachineThread, ticker, rest, port),
 				Clock.SYSTEM, threads.timer(), port.threads(), threads.background());
 		this.parts = new ServerParts(settings, address, threads, ticker, failure, rest, port, raft, directory,
-				new DiskUsage(directory), initialState, replica, reports, node, replicators, reader, relay, status,
-				commits, liveness, snapshots, transfer, voters, new VoterReporter(voters, node, host, host, reports),
+				new DiskUsage(directory), snapshotFiles, initialState, replica, reports, node, replicators, reader,
+				relay, status, commits, liveness, snapshots, transfer, voters,
+				new VoterReporter(voters, node, host, host, reports),
 				new RecoveryCheck(voters, host, reports, Clock.SYSTEM), watchdog, requests);
+		ClusterConfigurer configurer = new ClusterConfigurer(settings, replica, reports, voters, commits);
+		RoleChanges roles = new RoleChanges(this.parts, clock, configurer);
+		ApplyListener applyListener = new ApplyListener(status, this.checksums, reader, liveness, snapshots,
+				new ApplyEffects(relay, ClusterState::history, instrumentation));
+		this.stateMachine = new RaftStateMachine(this.parts, clock, applyListener, roles, instrumentation);
+
 		PeerMonitor peerMonitor = new PeerMonitor(address, () -> PeerIds.addresses(node.voters()), node::alive,
 				raft::isDown, raft::isRestarting, raft::wasNeverReached, Clock.SYSTEM::nanoTime);
 		this.checks = new PeriodicChecks(this.parts, lockTrust, this.checksums,
 				new CorruptionCheck(node::voters, this.checksums, instrumentation), configurer, roles,
-				new LeaderContact(settings, status, node, raft, replica, reader, liveness),
-				new CatchUpMonitor(settings, address, node, voters, replicators, raft), peerMonitor);
+				new LeaderContact(this.parts), new CatchUpMonitor(this.parts), peerMonitor);
 		this.runtime = new ServerRuntime(context, this.parts, lifecycle::isRestarting, open);
 	}
 
@@ -295,6 +293,10 @@ final class ServerAssembly {
 		if (this.parts.watchdog().wake()) {
 			this.parts.failure().wakeSupervisor();
 		}
+	}
+
+	private @Nullable Thread stateMachineThread() {
+		return this.stateMachine.thread();
 	}
 
 	private long dataSet() {

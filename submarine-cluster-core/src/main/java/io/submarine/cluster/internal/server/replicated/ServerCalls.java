@@ -1,5 +1,6 @@
 package io.submarine.cluster.internal.server.replicated;
 
+import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 
@@ -8,7 +9,6 @@ import org.jspecify.annotations.Nullable;
 import io.submarine.cluster.ClusterView;
 import io.submarine.cluster.ServerAddress;
 import io.submarine.cluster.internal.protocol.CallRequest;
-import io.submarine.cluster.internal.protocol.ClusterService;
 import io.submarine.cluster.internal.protocol.CommandText;
 import io.submarine.cluster.internal.protocol.Entry;
 import io.submarine.cluster.internal.protocol.FeedChunk;
@@ -27,43 +27,37 @@ import io.submarine.cluster.internal.protocol.TopicBatch;
 import io.submarine.cluster.internal.protocol.TopicListenRequest;
 import io.submarine.cluster.internal.server.DataRequests;
 import io.submarine.cluster.internal.server.lifecycle.ServerLifecycle;
-import io.submarine.cluster.internal.stats.MonitoredServer;
 
 /**
  * Passes client requests to the {@link RequestHandler} of the current
  * {@link ServerRuntime}. Remains valid across restarts of the server, and rejects all
  * requests while the server is stopped.
+ *
+ * @param local whether the callers run in the same JVM as this server. Only such callers
+ * use the methods that access the replica directly, without a request
  */
-class ServerCalls implements ClusterService {
+record ServerCalls(ServerContext context, ServerLifecycle<ServerRuntime> lifecycle,
+		boolean local) implements LocalServer {
 
 	private static final Refusal NOT_RUNNING = RequestRefusals.unavailable("this server is not running");
-
-	private final ServerLifecycle<ServerRuntime> lifecycle;
-
-	ServerCalls(ServerLifecycle<ServerRuntime> lifecycle) {
-		this.lifecycle = lifecycle;
-	}
 
 	@Nullable ServerParts parts() {
 		ServerRuntime runtime = this.lifecycle.runtime();
 		return (runtime != null) ? runtime.parts() : null;
 	}
 
-	/**
-	 * Returns whether the caller runs in the same JVM as this server.
-	 */
-	boolean isLocal() {
-		return false;
-	}
-
 	@Override
 	public void call(CallRequest request, ReplyReceiver receiver) {
 		ServerParts server = parts();
-		if (server == null) {
-			DataRequests.refuse(request, NOT_RUNNING, receiver);
-			return;
+		if (this.local && request.hasCommand() && !CommandText.isValid(request.getCommand())) {
+			DataRequests.refuse(request, DataRequests.NOT_UNICODE, receiver);
 		}
-		server.requests().call(request, isLocal(), receiver);
+		else if (server == null) {
+			DataRequests.refuse(request, NOT_RUNNING, receiver);
+		}
+		else {
+			server.requests().call(request, this.local, receiver);
+		}
 	}
 
 	@Override
@@ -87,101 +81,74 @@ class ServerCalls implements ClusterService {
 				: DataRequests.refuse(NOT_RUNNING, receiver);
 	}
 
-	/**
-	 * The variant for the client in the same JVM. It additionally offers local reads that
-	 * access the replica directly, without a request.
-	 */
-	static final class Local extends ServerCalls implements LocalServer {
+	@Override
+	public void start() {
+		this.lifecycle.start();
+	}
 
-		private final MonitoredServer server;
+	@Override
+	public ServerAddress address() {
+		ServerParts present = parts();
+		return (present != null) ? present.address() : this.context.settings().self();
+	}
 
-		Local(MonitoredServer server, ServerLifecycle<ServerRuntime> lifecycle) {
-			super(lifecycle);
-			this.server = server;
-		}
+	@Override
+	public ClusterView view() {
+		ServerParts present = parts();
+		return (present != null) ? present.status().view()
+				: Objects.requireNonNull(this.context.viewWithoutRuntime().get());
+	}
 
-		@Override
-		public void call(CallRequest request, ReplyReceiver receiver) {
-			if (request.hasCommand() && !CommandText.isValid(request.getCommand())) {
-				DataRequests.refuse(request, DataRequests.NOT_UNICODE, receiver);
-			}
-			else {
-				super.call(request, receiver);
-			}
-		}
+	@Override
+	public boolean isResting() {
+		return resting() != null;
+	}
 
-		@Override
-		boolean isLocal() {
-			return true;
-		}
+	@Override
+	public CompletionStage<Void> endOfRest() {
+		ServerParts present = resting();
+		return (present != null) ? present.rest().end() : CompletableFuture.completedStage(null);
+	}
 
-		@Override
-		public void start() {
-			this.server.start();
-		}
+	private @Nullable ServerParts resting() {
+		ServerParts present = parts();
+		return (present != null && present.isResting()) ? present : null;
+	}
 
-		@Override
-		public ServerAddress address() {
-			return this.server.address();
-		}
+	@Override
+	public @Nullable KeepAliveReply renewWhileResting(KeepAlive request) {
+		ServerParts present = resting();
+		return (present != null) ? present.renewAlone(request) : null;
+	}
 
-		@Override
-		public ClusterView view() {
-			return this.server.view();
-		}
+	@Override
+	public @Nullable Refusal localReadRefusal() {
+		ServerParts present = parts();
+		return (present != null) ? present.status().now().localReadRefusal() : NOT_RUNNING;
+	}
 
-		@Override
-		public boolean isResting() {
-			return resting() != null;
-		}
+	@Override
+	public @Nullable Entry localGet(String key) {
+		ServerParts present = parts();
+		return (present != null) ? present.state().get(key) : null;
+	}
 
-		@Override
-		public CompletionStage<Void> endOfRest() {
-			ServerParts present = resting();
-			return (present != null) ? present.rest().end() : CompletableFuture.completedStage(null);
-		}
+	@Override
+	public long localRevision() {
+		ServerParts present = parts();
+		return (present != null) ? present.state().revision() : 0;
+	}
 
-		private @Nullable ServerParts resting() {
-			ServerParts present = parts();
-			return (present != null && present.isResting()) ? present : null;
-		}
+	@Override
+	public long localChangesAfter(long revision) {
+		ServerParts present = parts();
+		return (present != null) ? present.state().changesAfter(revision) : 0;
+	}
 
-		@Override
-		public @Nullable KeepAliveReply renewWhileResting(KeepAlive request) {
-			ServerParts present = resting();
-			return (present != null) ? present.renewAlone(request) : null;
-		}
-
-		@Override
-		public @Nullable Refusal localReadRefusal() {
-			ServerParts present = parts();
-			return (present != null) ? present.status().now().localReadRefusal() : NOT_RUNNING;
-		}
-
-		@Override
-		public @Nullable Entry localGet(String key) {
-			ServerParts present = parts();
-			return (present != null) ? present.state().get(key) : null;
-		}
-
-		@Override
-		public long localRevision() {
-			ServerParts present = parts();
-			return (present != null) ? present.state().revision() : 0;
-		}
-
-		@Override
-		public long localChangesAfter(long revision) {
-			ServerParts present = parts();
-			return (present != null) ? present.state().changesAfter(revision) : 0;
-		}
-
-		@Override
-		public long stalenessMillis() {
-			ServerParts present = parts();
-			return (present != null) ? present.status().stalenessMillis() : Long.MAX_VALUE;
-		}
-
+	@Override
+	public long stalenessMillis() {
+		ServerParts present = parts();
+		return (present != null) ? present.status().stalenessMillis() : Long.MAX_VALUE;
 	}
 
 }

@@ -25,6 +25,7 @@ import io.submarine.cluster.internal.server.read.StateReader;
 import io.submarine.cluster.internal.server.read.TopicRelay;
 import io.submarine.cluster.internal.server.storage.DataDirectory;
 import io.submarine.cluster.internal.server.storage.DiskUsage;
+import io.submarine.cluster.internal.server.storage.SnapshotFiles;
 import io.submarine.cluster.internal.server.storage.SnapshotPolicy;
 import io.submarine.cluster.internal.server.voters.RecoveryCheck;
 import io.submarine.cluster.internal.server.voters.ServerReports;
@@ -45,10 +46,11 @@ import io.submarine.cluster.internal.transport.raft.RaftTransport;
  */
 record ServerParts(ServerSettings settings, ServerAddress address, Threads threads, Ticker ticker,
 		ServerFailure failure, RestState rest, ClusterPort port, RaftTransport raft, DataDirectory directory,
-		DiskUsage usage, InitialState initialState, Replica replica, ServerReports reports, RaftNode node,
-		Replicators replicators, StateReader reader, TopicRelay relay, StatusTracker status, GroupCommit commits,
-		Liveness liveness, SnapshotPolicy snapshots, LeadershipTransfer transfer, VoterDriver voters,
-		VoterReporter reporter, RecoveryCheck recovery, Watchdog watchdog, RequestHandler requests) {
+		DiskUsage usage, SnapshotFiles snapshotFiles, InitialState initialState, Replica replica, ServerReports reports,
+		RaftNode node, Replicators replicators, StateReader reader, TopicRelay relay, StatusTracker status,
+		GroupCommit commits, Liveness liveness, SnapshotPolicy snapshots, LeadershipTransfer transfer,
+		VoterDriver voters, VoterReporter reporter, RecoveryCheck recovery, Watchdog watchdog,
+		RequestHandler requests) {
 
 	ClusterState state() {
 		return this.replica.state();

@@ -4,9 +4,7 @@ import java.time.Duration;
 import java.util.Deque;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
-import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
-import java.util.concurrent.TimeoutException;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.BooleanSupplier;
@@ -19,6 +17,7 @@ import io.submarine.cluster.internal.protocol.RequestRefusals;
 import io.submarine.cluster.internal.server.lifecycle.ServerFailure;
 import io.submarine.cluster.internal.server.lifecycle.Supervisor;
 import io.submarine.cluster.internal.server.raft.LeaderProbe;
+import io.submarine.cluster.internal.support.concurrent.Callbacks;
 import io.submarine.cluster.internal.support.concurrent.DaemonThreads;
 import io.submarine.cluster.internal.support.concurrent.Loggers;
 
@@ -33,7 +32,7 @@ final class ServerRuntime implements Supervisor.Server {
 
 	private static final long WRITES_BEFORE_STOP_NANOS = TimeUnit.MILLISECONDS.toNanos(500);
 
-	private static final long SNAPSHOT_BEFORE_STOP_NANOS = TimeUnit.SECONDS.toNanos(2);
+	private static final Duration SNAPSHOT_BEFORE_STOP = Duration.ofSeconds(2);
 
 	private static final long TRANSFER_CHECK_NANOS = TimeUnit.MILLISECONDS.toNanos(5);
 
@@ -254,16 +253,8 @@ final class ServerRuntime implements Supervisor.Server {
 				|| !this.parts.snapshots().isWorthTakingAtShutdown(this.parts.replica().state().snapshotBytes())) {
 			return;
 		}
-		try {
-			this.parts.snapshots().take().get(SNAPSHOT_BEFORE_STOP_NANOS, TimeUnit.NANOSECONDS);
-		}
-		catch (InterruptedException ex) {
-			Thread.currentThread().interrupt();
-		}
-		catch (ExecutionException | TimeoutException ex) {
-			logger.debug("No snapshot was completed before shutdown. The next startup replays the Raft log instead.",
-					ex);
-		}
+		Callbacks.await(this.parts.snapshots().take(), SNAPSHOT_BEFORE_STOP, (ex) -> logger
+			.debug("No snapshot was completed before shutdown. The next startup replays the Raft log instead.", ex));
 	}
 
 	static void closeAll(Deque<Runnable> open) {

@@ -1,57 +1,39 @@
 package io.submarine.cluster.internal.server.replicated;
 
-import java.util.concurrent.atomic.AtomicLong;
-
 /**
  * Measures how long a component has had pending work without making progress. The time is
  * accumulated by periodic checks instead of being read from a clock, so a pause of the
- * whole process is not counted as a stall. Thread-safe.
+ * whole process is not counted as a stall. One thread observes, and any thread may read
+ * the time.
  */
 final class StallTimer {
 
-	private final AtomicLong stalledNanos = new AtomicLong();
+	private volatile long stalledNanos;
 
-	private volatile long position;
+	private long position;
 
 	/**
-	 * Resets the stall time. Called when the component has made progress or has no work.
+	 * Starts measuring from zero again.
 	 */
 	void reset() {
-		this.stalledNanos.set(0);
-	}
-
-	/**
-	 * Resets the stall time if the component has no work or has made progress since the
-	 * previous call.
-	 * @param newPosition a value that changes whenever the component makes progress
-	 */
-	void update(boolean hasWork, long newPosition) {
-		if (!hasWork || newPosition != this.position) {
-			this.position = newPosition;
-			reset();
-		}
+		this.stalledNanos = 0;
 	}
 
 	/**
 	 * Adds the time elapsed since the previous check, unless the component has no work or
 	 * has made progress, in which case the stall time is reset.
+	 * @param newPosition a value that changes whenever the component makes progress
+	 * @return the total time without progress in nanoseconds
 	 */
-	void observe(long nanos, boolean hasWork, long newPosition) {
-		boolean stalled = hasWork && newPosition == this.position;
+	long observe(long nanos, boolean hasWork, long newPosition) {
+		long stalled = (hasWork && newPosition == this.position) ? this.stalledNanos + nanos : 0;
 		this.position = newPosition;
-		this.stalledNanos.set(stalled ? nanos() + nanos : 0);
+		this.stalledNanos = stalled;
+		return stalled;
 	}
 
 	long nanos() {
-		return this.stalledNanos.get();
-	}
-
-	/**
-	 * Adds the time elapsed since the previous check, and returns the total time without
-	 * progress in nanoseconds.
-	 */
-	long advance(long nanos) {
-		return this.stalledNanos.addAndGet(nanos);
+		return this.stalledNanos;
 	}
 
 }

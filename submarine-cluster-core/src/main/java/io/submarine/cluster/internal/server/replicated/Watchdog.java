@@ -321,8 +321,7 @@ final class Watchdog {
 		}
 
 		void observe(long elapsed, boolean hasWork, long position, @Nullable Thread thread) {
-			this.stall.observe(elapsed, hasWork, position);
-			boolean stalled = this.stall.nanos() > 0;
+			boolean stalled = this.stall.observe(elapsed, hasWork, position) > 0;
 			// Compare whole milliseconds, because a blocked thread may wake up briefly.
 			long cpuMillis = (stalled && thread != null)
 					? TimeUnit.NANOSECONDS.toMillis(Watchdog.this.host.cpuNanos(thread)) : 0;

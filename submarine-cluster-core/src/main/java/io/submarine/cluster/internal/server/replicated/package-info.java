@@ -2,11 +2,11 @@
  * Implements the server of a server list, which replicates its data with Raft. Start
  * reading at {@link io.submarine.cluster.internal.server.replicated.JRaftClusterServer},
  * which delegates to the current {@code ServerRuntime}. {@code ServerAssembly} wires the
- * components together, and gives each component only the collaborators that it needs.
- * {@code PeriodicChecks} drives them. {@code RequestHandler} handles client requests,
- * {@code RaftStateMachine} applies the Raft log, {@code RoleChanges} reacts to leader
- * changes, and {@code StatusTracker} decides which requests the server rejects. The other
- * components are in neighboring packages:
+ * components together. The classes that drive the whole server, such as
+ * {@code PeriodicChecks}, reach them through {@code ServerParts}. {@code RequestHandler}
+ * handles client requests, {@code RaftStateMachine} applies the Raft log,
+ * {@code RoleChanges} reacts to leader changes, and {@code StatusTracker} decides which
+ * requests the server rejects. The other components are in neighboring packages:
  * <ul>
  * <li>{@code lifecycle} starts, stops and restarts the runtime.</li>
  * <li>{@code write} turns writes into Raft log entries.</li>
