@@ -11,10 +11,8 @@ import io.submarine.cluster.internal.client.ClientSettings;
 import io.submarine.cluster.internal.client.retry.RetryQueueSettings;
 import io.submarine.cluster.internal.event.ClusterEventTemplate;
 import io.submarine.cluster.internal.instance.ClusterInstance;
-import io.submarine.cluster.internal.instance.DatabaseInstanceMode;
 import io.submarine.cluster.internal.instance.InstanceMode;
 import io.submarine.cluster.internal.instance.ProcessRole;
-import io.submarine.cluster.internal.instance.ServerListInstanceMode;
 import io.submarine.cluster.internal.member.HeartbeatSettings;
 import io.submarine.cluster.internal.member.UsageSampler;
 import io.submarine.cluster.internal.properties.ClusterName;
@@ -65,7 +63,7 @@ record EngineSettings(ClusterName name, ProcessRole role, ClusterProperties prop
 	 */
 	InstanceMode mode(@Nullable Path directory, String clientName, ClusterCloser closer) {
 		return this.setup.createMode(() -> withServerList(directory),
-				(store, earlier) -> new DatabaseInstanceMode(log(clientName),
+				(store, earlier) -> InstanceMode.withDatabase(log(clientName),
 						TestHooks.of(this.context).decorate(store), earlier),
 				new ApplicationDatabase(this.name, this.context.getBeanFactory(), this.context.getEnvironment(),
 						ClusterDataSource.class),
@@ -74,7 +72,7 @@ record EngineSettings(ClusterName name, ProcessRole role, ClusterProperties prop
 
 	private InstanceMode withServerList(@Nullable Path directory) {
 		TransportSettings transport = transport();
-		return new ServerListInstanceMode((directory != null) ? server(directory) : null, transport);
+		return InstanceMode.withServerList((directory != null) ? server(directory) : null, transport);
 	}
 
 	private LogSettings log(String clientName) {

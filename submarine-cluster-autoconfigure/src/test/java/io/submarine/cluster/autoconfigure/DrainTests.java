@@ -17,6 +17,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 import org.springframework.boot.autoconfigure.AutoConfigurations;
 import org.springframework.boot.test.context.runner.ApplicationContextRunner;
+import org.springframework.context.SmartLifecycle;
 
 import static io.submarine.cluster.NotApplied.assertThatNotApplied;
 import static org.assertj.core.api.Assertions.assertThat;
@@ -67,6 +68,18 @@ class DrainTests {
 	}
 
 	@Test
+	void instanceThatIsDrainedDuringStartupStaysDrained() {
+		server().withBean(EarlyDrain.class).run((context) -> {
+			Cluster cluster = context.getBean(Cluster.class);
+			assertThat(cluster.isDrained()).isTrue();
+			assertThat(cluster.self()).isEmpty();
+			cluster.undrain();
+			awaitSelf(cluster);
+			assertThat(context.getBean(MonitoredServer.class).avoidsLeadership()).isFalse();
+		});
+	}
+
+	@Test
 	void restartingTheContextClearsTheDrainedState() {
 		server().run((context) -> {
 			Cluster cluster = context.getBean(Cluster.class);
@@ -106,6 +119,30 @@ class DrainTests {
 				await().atMost(TIMEOUT).until(() -> workbench.members().list().isEmpty());
 				awaitSelf(submarine);
 			});
+	}
+
+	/** Drains the instance after its server has started, and before it registers. */
+	record EarlyDrain(Cluster cluster) implements SmartLifecycle {
+
+		@Override
+		public void start() {
+			this.cluster.drain(Duration.ofMillis(100));
+		}
+
+		@Override
+		public void stop() {
+		}
+
+		@Override
+		public boolean isRunning() {
+			return false;
+		}
+
+		@Override
+		public int getPhase() {
+			return 0;
+		}
+
 	}
 
 }

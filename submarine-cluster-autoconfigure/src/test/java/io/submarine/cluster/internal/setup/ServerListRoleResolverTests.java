@@ -13,9 +13,9 @@ import java.util.stream.Stream;
 
 import io.submarine.cluster.ClusterStartException;
 import io.submarine.cluster.ServerAddress;
+import io.submarine.cluster.internal.instance.InstanceMode;
 import io.submarine.cluster.internal.instance.OwnNameCheck;
 import io.submarine.cluster.internal.instance.ProcessRole;
-import io.submarine.cluster.internal.instance.ServerListInstanceMode;
 import io.submarine.cluster.internal.properties.ClusterName;
 import io.submarine.cluster.internal.properties.ClusterProperties.Role;
 import io.submarine.cluster.internal.server.storage.CheckedProperties;
@@ -70,7 +70,7 @@ class ServerListRoleResolverTests {
 		assertThat(processRole.server()).isTrue();
 		assertThat(processRole.self()).isEqualTo(ServerAddress.parse("10.0.0.2"));
 		assertThat(processRole.embedded()).isFalse();
-		assertThat(ServerListInstanceMode.describe(processRole, processRole.self()))
+		assertThat(InstanceMode.describe(processRole, processRole.self()))
 			.isEqualTo("This instance is server 10.0.0.2:6060 of cluster 'submarine-server' "
 					+ "(server list 10.0.0.1:6060, 10.0.0.2:6060, 10.0.0.3:6060): "
 					+ "10.0.0.2:6060 is the only listed address that belongs to this machine");
@@ -81,7 +81,7 @@ class ServerListRoleResolverTests {
 		ProcessRole processRole = resolve(THREE, Role.AUTO, null, "10.0.0.9", "127.0.0.1");
 		assertThat(processRole.server()).isFalse();
 		assertThat(processRole.self()).isNull();
-		assertThat(ServerListInstanceMode.describe(processRole, null))
+		assertThat(InstanceMode.describe(processRole, null))
 			.startsWith("This instance is a client of cluster 'submarine-server' (")
 			.endsWith(") belongs to this machine (10.0.0.9, 127.0.0.1)");
 	}
@@ -289,7 +289,7 @@ class ServerListRoleResolverTests {
 	void instanceWithoutAServerListRunsAsASingleInstanceCluster(Role role) {
 		ProcessRole processRole = resolve("", role, null, "127.0.0.1");
 		assertThat(processRole.embedded()).isTrue();
-		assertThat(ServerListInstanceMode.describe(processRole, ServerAddress.parse("127.0.0.1:40000")))
+		assertThat(InstanceMode.describe(processRole, ServerAddress.parse("127.0.0.1:40000")))
 			.isEqualTo("This instance runs cluster 'submarine-server' as a single-instance cluster at 127.0.0.1:40000: "
 					+ "submarine.server.addr lists no servers");
 	}

@@ -105,7 +105,7 @@ public final class ClusterInstance implements EventSource {
 		if (this.server != null) {
 			closeLater.accept(this.server);
 		}
-		Connector connector = mode.newConnector(settings.client());
+		Connector connector = mode.connectors().apply(settings.client());
 		closeLater.accept(connector);
 		this.client = new RoutedClusterClient(settings.client(), connector,
 				(this.server != null) ? this.server.local() : null);
@@ -265,7 +265,7 @@ public final class ClusterInstance implements EventSource {
 	 * database mode.
 	 */
 	public void startInBackground() {
-		this.mode.startInBackground(() -> {
+		this.mode.earlyStart().accept(() -> {
 			try {
 				this.client.startIfNew();
 			}
@@ -285,7 +285,7 @@ public final class ClusterInstance implements EventSource {
 		if (this.server != null) {
 			this.server.start();
 		}
-		log.atLevel(this.role.suspicious() ? Level.WARN : Level.INFO).log(this.mode.describe(this.role));
+		log.atLevel(this.role.suspicious() ? Level.WARN : Level.INFO).log(this.mode.descriptions().apply(this.role));
 		String warning = this.role.warning();
 		if (warning != null) {
 			log.warn(warning);
@@ -356,7 +356,7 @@ public final class ClusterInstance implements EventSource {
 	}
 
 	/**
-	 * Registers this instance as a member and, unless it is drained, makes it a candidate
+	 * Unless this instance is drained, registers it as a member and makes it a candidate
 	 * in its leader elections.
 	 */
 	public void join() {
@@ -403,7 +403,7 @@ public final class ClusterInstance implements EventSource {
 
 	@Override
 	public boolean isDrained() {
-		return this.registration.isDrained();
+		return this.drainControl.isDrained();
 	}
 
 	/**

@@ -18,8 +18,8 @@ import io.submarine.cluster.internal.support.concurrent.Loggers;
 import io.submarine.cluster.internal.task.TaskEngine;
 
 /**
- * Lets this instance take part in elections, jobs and tasks while its application is
- * running and the instance is not drained. This class is thread-safe.
+ * Lets this instance be a member and take part in elections, jobs and tasks while its
+ * application is running and the instance is not drained. This class is thread-safe.
  */
 final class DrainControl {
 
@@ -44,6 +44,8 @@ final class DrainControl {
 	@GuardedBy("workLock")
 	private boolean joined;
 
+	private volatile boolean drained;
+
 	DrainControl(String cluster, InstanceMode mode, ClusterRegistration registration, TicketLocks locks,
 			TaskEngine engine) {
 		this.cluster = cluster;
@@ -53,17 +55,21 @@ final class DrainControl {
 		this.engine = engine;
 	}
 
+	boolean isDrained() {
+		return this.drained;
+	}
+
 	synchronized void join() {
-		this.registration.start();
 		synchronized (this.workLock) {
 			this.joined = true;
-			if (!this.registration.isDrained()) {
+			if (!this.drained) {
 				takeWork();
 			}
 		}
 	}
 
 	private void takeWork() {
+		this.registration.start();
 		this.locks.joinElections();
 		this.engine.start();
 	}
@@ -74,12 +80,13 @@ final class DrainControl {
 			this.joined = false;
 			resigned = CompletableFuture.allOf(this.locks.resign(), this.engine.stop(true));
 		}
+		this.drained = false;
 		this.registration.stop();
 		return resigned;
 	}
 
 	synchronized void drain(Duration timeout) {
-		if (this.registration.isDrained()) {
+		if (this.drained) {
 			return;
 		}
 		MonitoredServer server = this.mode.server();
@@ -88,7 +95,8 @@ final class DrainControl {
 		}
 		Future<?> resigned = CompletableFuture.allOf(this.locks.resign(), this.engine.stop(false),
 				this.engine.runsEnded());
-		this.registration.drain();
+		this.drained = true;
+		this.registration.stop();
 		Callbacks.await(resigned, timeout,
 				(ex) -> log.info(
 						"Jobs of cluster '{}' are still running on this instance while it is being drained. "
@@ -118,14 +126,14 @@ final class DrainControl {
 	}
 
 	synchronized void undrain() {
-		if (!this.registration.isDrained()) {
+		if (!this.drained) {
 			return;
 		}
 		MonitoredServer server = this.mode.server();
 		if (server != null && server.isRunning()) {
 			server.avoidLeadership(false);
 		}
-		this.registration.undrain();
+		this.drained = false;
 		synchronized (this.workLock) {
 			if (this.joined) {
 				takeWork();

@@ -18,21 +18,18 @@ import org.slf4j.Logger;
 /**
  * Blocks the startup of the application until the cluster has a Raft leader.
  */
-public final class QuorumWait {
+public record QuorumWait(Duration limit) {
 
 	private static final Logger logger = Loggers.get(QuorumWait.class);
 
 	static final long PERIOD = TimeUnit.MILLISECONDS.toNanos(20);
 
-	private final Duration limit;
-
-	QuorumWait(Duration limit) {
+	public QuorumWait {
 		if (limit.isNegative()) {
 			throw new ClusterStartException(
 					"The property submarine.cluster.await-quorum is %s, but it must not be negative.".formatted(limit),
 					"Set submarine.cluster.await-quorum to a positive duration, or to 0 to start without waiting.");
 		}
-		this.limit = limit;
 	}
 
 	/**

@@ -7,6 +7,8 @@ import io.submarine.cluster.ClusterView;
 import io.submarine.cluster.RaftRole;
 import org.jspecify.annotations.Nullable;
 
+import com.google.errorprone.annotations.concurrent.GuardedBy;
+
 /**
  * Merges the view changes of the local server and the local client into a single sequence
  * for the application. The server's views are normally forwarded. While the server is
@@ -19,6 +21,7 @@ final class ServerProcessViews {
 
 	private final BiConsumer<ClusterView, ClusterView> listener;
 
+	@GuardedBy("this")
 	private @Nullable ClusterView last;
 
 	private volatile boolean asClient;
@@ -44,7 +47,7 @@ final class ServerProcessViews {
 		}
 	}
 
-	private void show(ClusterView now) {
+	private synchronized void show(ClusterView now) {
 		ClusterView before = this.last;
 		// Skip a view that does not match the expected role. It means that the role has
 		// changed again, and the server will report that change next.

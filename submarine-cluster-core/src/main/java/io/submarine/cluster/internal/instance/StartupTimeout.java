@@ -2,6 +2,7 @@ package io.submarine.cluster.internal.instance;
 
 import java.time.Duration;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.BooleanSupplier;
 
 import io.submarine.cluster.ClusterStatus;
 import io.submarine.cluster.ClusterView;
@@ -32,7 +33,11 @@ final class StartupTimeout implements StartupWait {
 
 	private final Clock clock;
 
-	private final Pause pause;
+	/**
+	 * Blocks briefly between two checks of the cluster status, or returns {@code false}
+	 * if the thread should stop waiting.
+	 */
+	private final BooleanSupplier pause;
 
 	/**
 	 * Runs when the application first uses the cluster during its startup. Must not
@@ -48,7 +53,8 @@ final class StartupTimeout implements StartupWait {
 	@GuardedBy("this")
 	private @Nullable Long firstCallNanos;
 
-	StartupTimeout(Duration limit, ClusterClient client, WaitLog log, Clock clock, Pause pause, Runnable firstCall) {
+	StartupTimeout(Duration limit, ClusterClient client, WaitLog log, Clock clock, BooleanSupplier pause,
+			Runnable firstCall) {
 		this.firstCall = firstCall;
 		this.limit = limit;
 		this.client = client;
@@ -73,7 +79,7 @@ final class StartupTimeout implements StartupWait {
 		}
 		this.client.startIfNew();
 		while (!remaining(localRead).isZero() && !this.client.isStopped()) {
-			if (!this.pause.beforeNextCheck()) {
+			if (!this.pause.getAsBoolean()) {
 				return;
 			}
 		}
@@ -124,19 +130,6 @@ final class StartupTimeout implements StartupWait {
 			this.firstCall.run();
 		}
 		return Duration.ofNanos(now - this.firstCallNanos);
-	}
-
-	/**
-	 * Suspends a waiting thread between two checks of the cluster status.
-	 */
-	interface Pause {
-
-		/**
-		 * Blocks briefly and returns {@code true}, or returns {@code false} if the thread
-		 * should stop waiting.
-		 */
-		boolean beforeNextCheck();
-
 	}
 
 }

@@ -6,14 +6,15 @@ import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Supplier;
 
 import io.submarine.cluster.internal.client.ClusterClient;
-import io.submarine.cluster.internal.support.concurrent.Callbacks;
 import io.submarine.cluster.internal.support.concurrent.Loggers;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 
+import com.google.errorprone.annotations.concurrent.GuardedBy;
+
 /**
- * Manages the registration of this instance as a member. The instance registers when it
- * is started or undrained, and deregisters when it is stopped or drained.
+ * Manages the registration of this instance as a member. Each {@link #start} creates a
+ * new {@link MemberRegistration}, which {@link #stop} closes.
  */
 public final class ClusterRegistration {
 
@@ -41,13 +42,11 @@ public final class ClusterRegistration {
 	 * The most recent registration. It is kept after this instance has deregistered, so
 	 * that the next registration can continue from it.
 	 */
+	@GuardedBy("this")
 	private @Nullable MemberRegistration last;
 
+	@GuardedBy("this")
 	private @Nullable UsageSampler sampler;
-
-	private boolean running;
-
-	private volatile boolean drained;
 
 	private final AtomicBoolean ending = new AtomicBoolean();
 
@@ -72,14 +71,9 @@ public final class ClusterRegistration {
 	}
 
 	public synchronized void start() {
-		if (this.enabled) {
-			this.drained = false;
-			this.running = true;
-			join();
+		if (!this.enabled) {
+			return;
 		}
-	}
-
-	private void join() {
 		UsageSampler sampling = this.usage.get();
 		MemberRegistration starting = new MemberRegistration(this.client, this.member::describe, this.heartbeats,
 				sampling, (lease, replaced) -> {
@@ -100,11 +94,7 @@ public final class ClusterRegistration {
 
 	private void join(MemberRegistration starting) {
 		if (this.presence == starting) {
-			var unused = starting.start().whenComplete(Callbacks.logged((done, failure) -> {
-				if (failure != null) {
-					endIfOrphaned();
-				}
-			}));
+			var unused = starting.start();
 		}
 	}
 
@@ -124,12 +114,6 @@ public final class ClusterRegistration {
 	}
 
 	public synchronized void stop() {
-		this.running = false;
-		this.drained = false;
-		leave();
-	}
-
-	private void leave() {
 		MemberRegistration leaving = this.presence;
 		this.presence = null;
 		if (leaving != null) {
@@ -139,22 +123,6 @@ public final class ClusterRegistration {
 			this.sampler.close();
 			this.sampler = null;
 		}
-	}
-
-	public synchronized void drain() {
-		this.drained = true;
-		leave();
-	}
-
-	public synchronized void undrain() {
-		if (this.drained && this.running) {
-			join();
-		}
-		this.drained = false;
-	}
-
-	public boolean isDrained() {
-		return this.drained;
 	}
 
 	/**

@@ -10,9 +10,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
-import java.util.concurrent.locks.Condition;
-import java.util.concurrent.locks.Lock;
-import java.util.concurrent.locks.ReentrantLock;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Consumer;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
@@ -25,6 +23,7 @@ import io.submarine.cluster.internal.client.CallbackPool;
 import io.submarine.cluster.internal.client.ClusterClient;
 import io.submarine.cluster.internal.protocol.FeedItem;
 import io.submarine.cluster.internal.support.concurrent.Callbacks;
+import io.submarine.cluster.internal.support.concurrent.Clock;
 import io.submarine.cluster.internal.support.concurrent.Loggers;
 import io.submarine.cluster.member.ClusterMembers;
 import io.submarine.cluster.member.MemberEvent;
@@ -74,28 +73,29 @@ public final class FeedClusterMembers implements ClusterMembers {
 	 */
 	private volatile boolean begun;
 
-	private final Lock lock = new ReentrantLock();
+	/**
+	 * Opens when the members have changed or the directory has been stopped, and is then
+	 * replaced. Waiting on a monitor instead would pin a virtual thread.
+	 */
+	private volatile CountDownLatch changed = new CountDownLatch(1);
 
 	/**
-	 * Signaled when the members have changed or the directory has been stopped.
+	 * Is replaced together with the update of the event queue, so that the listener
+	 * receives each change exactly once.
 	 */
-	private final Condition changed = this.lock.newCondition();
-
-	// The next three fields are written while holding the lock. The table and the event
-	// queue are thus updated atomically, so the listener receives each change exactly
-	// once.
 	private volatile MemberTable table;
 
-	@GuardedBy("lock")
+	@GuardedBy("this")
 	private @Nullable MemberEventQueue events;
 
-	@GuardedBy("lock")
-	private int stops;
+	private final AtomicInteger stops = new AtomicInteger();
 
 	private final Object reportsLock = new Object();
 
+	@GuardedBy("reportsLock")
 	private CompletableFuture<Void> reading = CompletableFuture.completedFuture(null);
 
+	@GuardedBy("reportsLock")
 	private long readAt;
 
 	private volatile Map<String, MemberReader.Reported> reports = Map.of();
@@ -139,14 +139,14 @@ public final class FeedClusterMembers implements ClusterMembers {
 		this.begun = true;
 		this.following.set(false);
 		this.reader.stop();
-		this.lock.lock();
-		try {
-			this.stops++;
-			this.changed.signalAll();
-		}
-		finally {
-			this.lock.unlock();
-		}
+		this.stops.incrementAndGet();
+		signalChange();
+	}
+
+	private synchronized void signalChange() {
+		CountDownLatch awaited = this.changed;
+		this.changed = new CountDownLatch(1);
+		awaited.countDown();
 	}
 
 	/**
@@ -158,8 +158,7 @@ public final class FeedClusterMembers implements ClusterMembers {
 	 */
 	public void listen(@Nullable Consumer<MemberEvent> listener) {
 		MemberEventQueue next = null;
-		this.lock.lock();
-		try {
+		synchronized (this) {
 			if (this.events != null) {
 				this.events.close();
 			}
@@ -167,9 +166,6 @@ public final class FeedClusterMembers implements ClusterMembers {
 				next = new MemberEventQueue(listener, this.client.callbacks(CallbackPool.SERVICE), this.table);
 			}
 			this.events = next;
-		}
-		finally {
-			this.lock.unlock();
 		}
 		if (next != null) {
 			next.deliver();
@@ -276,31 +272,27 @@ public final class FeedClusterMembers implements ClusterMembers {
 		this.client.startupWait().await(true);
 		startUnlessStopped();
 		String what = "Could not determine whether member '%s' has joined".formatted(id);
-		this.lock.lock();
+		int before = this.stops.get();
+		long deadline = Clock.SYSTEM.nanoTime() + wait.toNanos();
 		try {
-			int before = this.stops;
-			long left = wait.toNanos();
-			while (true) {
+			CountDownLatch nextChange;
+			do {
+				// Take the latch first, so that it covers any change after the lookup.
+				nextChange = this.changed;
 				MemberTable.Known known = this.table.find(id);
 				if (known != null && wanted.test(known.member())) {
 					return Optional.of(known.member());
 				}
-				if (this.stops != before) {
+				if (this.stops.get() != before) {
 					throw new ReadFailedException("%s because the member directory of cluster %s is stopped"
 						.formatted(what, this.client.displayName()), null);
 				}
-				if (left <= 0) {
-					break;
-				}
-				left = this.changed.awaitNanos(left);
 			}
+			while (nextChange.await(deadline - Clock.SYSTEM.nanoTime(), TimeUnit.NANOSECONDS));
 		}
 		catch (InterruptedException ex) {
 			Thread.currentThread().interrupt();
 			throw new ReadFailedException(what + " because the waiting thread was interrupted", ex);
-		}
-		finally {
-			this.lock.unlock();
 		}
 		checkCurrent("%s within %s".formatted(what, wait));
 		return Optional.empty();
@@ -420,19 +412,15 @@ public final class FeedClusterMembers implements ClusterMembers {
 
 	private void show(MemberTable next, List<MemberEvent> news) {
 		MemberEventQueue queue;
-		this.lock.lock();
-		try {
+		synchronized (this) {
 			this.table = next;
 			queue = this.events;
 			if (queue != null) {
 				queue.add(next, news);
 			}
 			if (!news.isEmpty()) {
-				this.changed.signalAll();
+				signalChange();
 			}
-		}
-		finally {
-			this.lock.unlock();
 		}
 		if (queue != null) {
 			queue.deliver();

@@ -1,7 +1,6 @@
 package io.submarine.cluster.internal.member;
 
 import java.time.Instant;
-import java.util.Collection;
 import java.util.List;
 import java.util.function.Consumer;
 
@@ -119,24 +118,23 @@ record MemberTable(String cluster, TreePMap<String, Known> members, long revisio
 			}
 		}
 		for (Known now : after.members.values()) {
-			changes(before.members.get(now.key()), now)
-				.forEach((kind) -> events.accept(new MemberEvent(kind, now.member(), after.revision)));
+			Known old = before.members.get(now.key());
+			Consumer<MemberEvent.Kind> emit = (kind) -> events
+				.accept(new MemberEvent(kind, now.member(), after.revision));
+			State oldState = State.UP;
+			if (old == null || old.member().incarnation() != now.member().incarnation()) {
+				emit.accept(MemberEvent.Kind.JOINED);
+			}
+			else {
+				oldState = old.member().state();
+				if (!old.record().equals(now.record())) {
+					emit.accept(MemberEvent.Kind.CHANGED);
+				}
+			}
+			if (now.member().state() != oldState) {
+				emit.accept((oldState == State.UP) ? MemberEvent.Kind.SUSPECT : MemberEvent.Kind.RECOVERED);
+			}
 		}
-	}
-
-	private static Collection<MemberEvent.Kind> changes(@Nullable Known before, Known now) {
-		State state = now.member().state();
-		if (before == null || !before.isSameIncarnation(now)) {
-			return (state == State.UP) ? List.of(MemberEvent.Kind.JOINED)
-					: List.of(MemberEvent.Kind.JOINED, MemberEvent.Kind.SUSPECT);
-		}
-		boolean sameState = before.member().state() == state;
-		boolean sameRecord = before.record().equals(now.record());
-		MemberEvent.Kind newState = (state == State.UP) ? MemberEvent.Kind.RECOVERED : MemberEvent.Kind.SUSPECT;
-		if (sameState) {
-			return sameRecord ? List.of() : List.of(MemberEvent.Kind.CHANGED);
-		}
-		return sameRecord ? List.of(newState) : List.of(MemberEvent.Kind.CHANGED, newState);
 	}
 
 	/**
@@ -154,10 +152,6 @@ record MemberTable(String cluster, TreePMap<String, Known> members, long revisio
 			ClusterMember old = this.member;
 			return new Known(this.key, new ClusterMember(old.id(), old.kind(), old.cluster(), old.host(), old.port(),
 					old.uri(), state, old.incarnation(), old.startedAt(), old.attributes()), this.record);
-		}
-
-		private boolean isSameIncarnation(Known other) {
-			return this.member.incarnation() == other.member.incarnation();
 		}
 
 	}

@@ -15,12 +15,14 @@ import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.concurrent.ThreadPoolExecutor;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Supplier;
 
 import com.google.errorprone.annotations.concurrent.GuardedBy;
 import com.sun.management.OperatingSystemMXBean;
 import com.sun.management.UnixOperatingSystemMXBean;
 import io.submarine.cluster.internal.support.concurrent.BoundedPool;
+import io.submarine.cluster.internal.support.concurrent.Callbacks;
 import io.submarine.cluster.internal.support.concurrent.LogLimiter;
 import io.submarine.cluster.internal.support.concurrent.Loggers;
 import org.jspecify.annotations.Nullable;
@@ -233,14 +235,16 @@ public final class UsageSampler implements Supplier<byte[]>, AutoCloseable {
 
 		private final int capacity;
 
+		@GuardedBy("this")
 		private final Map<String, Deque<Double>> samples = new TreeMap<>();
 
-		private boolean reading;
+		private final AtomicBoolean reading = new AtomicBoolean();
 
 		/**
 		 * Whether the last read succeeded. If it did not, the samples are stale and are
 		 * omitted from the report.
 		 */
+		@GuardedBy("this")
 		private boolean present;
 
 		private final LogLimiter failureWarning = new LogLimiter();
@@ -250,49 +254,31 @@ public final class UsageSampler implements Supplier<byte[]>, AutoCloseable {
 			this.capacity = capacity;
 		}
 
-		/**
-		 * Marks this source as being read and returns {@code true}. If the previous read
-		 * has not returned yet, records a failure and returns {@code false}.
-		 */
-		private synchronized boolean begin() {
-			if (this.reading) {
-				failed("has been blocked since the last sample", null);
-				return false;
-			}
-			this.reading = true;
-			return true;
-		}
-
 		void read() {
-			if (!begin()) {
+			if (!this.reading.compareAndSet(false, true)) {
+				failed("has been blocked since the last sample", null);
 				return;
 			}
-			try {
-				Map<String, Double> sample = this.gauges.get();
-				synchronized (this) {
-					this.reading = false;
-					this.present = true;
-					this.samples.keySet().retainAll(sample.keySet());
-					sample.forEach(this::add);
+			Callbacks.guard(() -> add(this.gauges.get()), (ex) -> {
+				this.reading.set(false);
+				failed("failed", ex);
+			});
+		}
+
+		private synchronized void add(Map<String, Double> sample) {
+			this.reading.set(false);
+			this.present = true;
+			this.samples.keySet().retainAll(sample.keySet());
+			for (Map.Entry<String, Double> gauge : sample.entrySet()) {
+				Deque<Double> window = this.samples.computeIfAbsent(gauge.getKey(), (key) -> new ArrayDeque<>());
+				if (window.size() == this.capacity) {
+					window.removeFirst();
 				}
-			}
-			catch (Throwable ex) {
-				synchronized (this) {
-					this.reading = false;
-					failed("failed", ex);
-				}
+				window.addLast(gauge.getValue());
 			}
 		}
 
-		private void add(String name, double value) {
-			Deque<Double> window = this.samples.computeIfAbsent(name, (key) -> new ArrayDeque<>());
-			if (window.size() == this.capacity) {
-				window.removeFirst();
-			}
-			window.addLast(value);
-		}
-
-		private void failed(String what, @Nullable Throwable failure) {
+		private synchronized void failed(String what, @Nullable Throwable failure) {
 			this.present = false;
 			if (this.failureWarning.once()) {
 				logger.warn(
