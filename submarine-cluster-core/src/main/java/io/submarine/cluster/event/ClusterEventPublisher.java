@@ -37,8 +37,10 @@ import io.submarine.cluster.metadata.WatchOptions;
  * seconds, that gap cannot be guaranteed, so the commit fails with a
  * {@link io.submarine.cluster.NotAppliedException}.
  * <p>
- * Use {@link #immediately()} to publish regardless of the transaction. Events are not
- * deferred in reactive transactions, and a call that may be part of one logs a warning.
+ * Use {@link #immediately()} to publish regardless of the transaction. A reactive
+ * transaction cannot be detected. If the application has a reactive transaction manager,
+ * any other call from reactive code therefore fails with a
+ * {@link io.submarine.cluster.NotAppliedException}.
  */
 public interface ClusterEventPublisher {
 

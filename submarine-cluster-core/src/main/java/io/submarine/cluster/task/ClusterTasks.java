@@ -14,7 +14,9 @@ import io.submarine.cluster.ReadFailedException;
  * <p>
  * Inside a writable database transaction, {@link #enqueue}, {@link #put} and
  * {@link #cancel} take effect if and only if that transaction commits. The other methods
- * take effect immediately.
+ * take effect immediately. A reactive transaction cannot be detected. If the application
+ * has a reactive transaction manager, reactive code must therefore call these three
+ * methods on {@link #immediately()}.
  * <p>
  * Implementations are thread-safe, and the methods block. A change throws a
  * {@link NotAppliedException} if it was rejected, for example with the reason
@@ -48,6 +50,13 @@ public interface ClusterTasks {
 	 * @param id the ID of the task
 	 */
 	void cancel(String type, String id);
+
+	/**
+	 * Returns a variant that ignores the caller's database transaction. Its tasks can
+	 * start before the commit, and a rollback does not undo its changes.
+	 * @return a view of the same tasks
+	 */
+	ClusterTasks immediately();
 
 	/**
 	 * Gives a failed task a new series of attempts, or ends the wait for a retry.

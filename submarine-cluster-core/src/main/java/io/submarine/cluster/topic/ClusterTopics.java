@@ -28,15 +28,16 @@ public interface ClusterTopics {
 	 * retried for ten seconds, or until newer messages fill the buffer.
 	 * <p>
 	 * Inside a Spring-managed database transaction, the message is serialized
-	 * immediately, published after the commit, and discarded after a rollback. Reactive
-	 * transactions do not defer messages.
+	 * immediately, published after the commit, and discarded after a rollback. A reactive
+	 * transaction cannot be detected, so reactive code must use {@link #immediately()} if
+	 * the application has a reactive transaction manager.
 	 * @param topic the topic name, which has 1 to 255 characters other than U+0000 and
 	 * does not start with {@code _cluster/}
 	 * @param message the message, which is serialized like a value of the key-value
 	 * store. A {@code byte[]} is sent unchanged
 	 * @throws IllegalArgumentException if the topic name is invalid
 	 * @throws io.submarine.cluster.NotAppliedException if the message cannot be
-	 * serialized ({@code INVALID_REQUEST}), if it exceeds 4 MB or a quarter of
+	 * serialized or the call may be part of a reactive transaction ({@code INVALID_REQUEST}), if it exceeds 4 MB or a quarter of
 	 * {@code submarine.cluster.topics.buffer-size} or the limit for one database
 	 * transaction ({@code LIMIT_EXCEEDED}), or if this instance has been stopped
 	 * ({@code SERVER_UNAVAILABLE}). No subscriber receives the message in these cases

@@ -71,7 +71,7 @@ public final class ClusterEventTemplate implements ClusterEventPublisher {
 
 	private final List<Outbox> outboxes = new CopyOnWriteArrayList<>();
 
-	private final CallSiteWarning reactiveWarning = new CallSiteWarning(ClusterEventPublisher.class);
+	
 
 	private volatile long maxDeferredBytes = Long.MAX_VALUE;
 
@@ -110,15 +110,16 @@ public final class ClusterEventTemplate implements ClusterEventPublisher {
 
 	@Override
 	public PublishedEvent publish(Object event) {
-		return awaitAndPublish(event, "", mustDefer());
+		return awaitAndPublish(event, "", true);
 	}
 
 	@Override
 	public PublishedEvent send(String memberId, Object event) {
-		return awaitAndPublish(event, target(memberId), mustDefer());
+		return awaitAndPublish(event, target(memberId), true);
 	}
 
-	private PublishedEvent awaitAndPublish(Object event, String target, boolean deferred) {
+	private PublishedEvent awaitAndPublish(Object event, String target, boolean transactional) {
+		boolean deferred = transactional && mustDefer();
 		this.client.startupWait().await(false);
 		EventMessage message = encode(event, target);
 		return deferred ? defer(message, true) : publish(message);
@@ -126,12 +127,12 @@ public final class ClusterEventTemplate implements ClusterEventPublisher {
 
 	@Override
 	public CompletableFuture<PublishedEvent> publishAsync(Object event) {
-		return submitAsync(event, "", mustDefer());
+		return submitAsync(event, "", true);
 	}
 
 	@Override
 	public CompletableFuture<PublishedEvent> sendAsync(String memberId, Object event) {
-		return submitAsync(event, target(memberId), mustDefer());
+		return submitAsync(event, target(memberId), true);
 	}
 
 	@Override
@@ -139,15 +140,13 @@ public final class ClusterEventTemplate implements ClusterEventPublisher {
 		return this.immediate;
 	}
 
-	private boolean mustDefer() {
+	private static boolean mustDefer() {
 		if (CallingThread.isInTransaction()) {
 			return true;
 		}
-		if (ReactiveTransactions.isAnyOpen()) {
-			this.reactiveWarning.log("An event was published while a reactive transaction was open. If the call is "
-					+ "part of that transaction, listeners receive the event before the commit, and even after a "
-					+ "rollback. Publish the event from a @TransactionalEventListener, and use "
-					+ "ClusterEventPublisher.immediately() to turn off this check.");
+		if (ReactiveTransactions.mayIncludeCaller()) {
+			throw new NotAppliedException(NotAppliedException.Reason.INVALID_REQUEST,
+					"The event was not published because " + ReactiveTransactions.REFUSAL, null);
 		}
 		return false;
 	}
@@ -213,12 +212,12 @@ public final class ClusterEventTemplate implements ClusterEventPublisher {
 		return memberId;
 	}
 
-	private CompletableFuture<PublishedEvent> submitAsync(Object event, String target, boolean deferred) {
+	private CompletableFuture<PublishedEvent> submitAsync(Object event, String target, boolean transactional) {
 		return ReplyReader.startAsync(() -> {
 			EventMessage message = encode(event, target);
 			// A future that waited for the commit would deadlock a caller that joins the
 			// future inside the transaction.
-			return deferred ? CompletableFuture.completedFuture(defer(message, false)) : submit(message);
+			return (transactional && mustDefer()) ? CompletableFuture.completedFuture(defer(message, false)) : submit(message);
 		});
 	}
 
@@ -265,7 +264,7 @@ public final class ClusterEventTemplate implements ClusterEventPublisher {
 	}
 
 	private ReplyReader<?, PublishedEvent> write(EventMessage message, Duration timeout) {
-		String what = "publish '%s' %s".formatted(message.type(), message.id());
+		String what = "publish '" + message.type() + "' " + message.id();
 		Command command = Command.newBuilder().setPublish(message.toPublish()).build();
 		return ReplyReader.ofWrite(what, this.observed.write(what, command, timeout),
 				(reply) -> new PublishedEvent(message.id(), reply.getPublish().getRevision()));

@@ -16,6 +16,7 @@ import java.util.regex.Pattern;
 
 import com.google.protobuf.ByteString;
 import io.micrometer.observation.ObservationRegistry;
+import io.submarine.cluster.internal.support.caller.ReactiveTransactions;
 import org.jspecify.annotations.Nullable;
 
 import io.submarine.cluster.NotAppliedException;
@@ -53,18 +54,18 @@ public final class TaskTemplate implements ClusterTasks {
 
 	private static final Instant LATEST = Instant.parse("9999-01-01T00:00:00Z");
 
+	private final TaskEngine engine;
+
 	private final TaskCalls calls;
 
-	private final TaskEngine.Settings settings;
-
-	private final MetadataSerializer serializer;
+	private final TaskData data;
 
 	private final ObservedClient observed;
 
-	private final Supplier<@Nullable Outbox> outbox;
+	/** Is null in the variant that ignores transactions. */
+	private final @Nullable Supplier<@Nullable Outbox> outbox;
 
-	/** The parameter types of this instance's handlers, by task type. */
-	private final Map<String, Declared> dataTypes = new ConcurrentHashMap<>();
+	private final TaskTemplate immediate;
 
 	private volatile boolean supported;
 
@@ -77,11 +78,25 @@ public final class TaskTemplate implements ClusterTasks {
 	 */
 	public TaskTemplate(TaskEngine engine, MetadataSerializer serializer, ObservationRegistry observations,
 			Supplier<@Nullable Outbox> outbox) {
+		this(engine, new TaskData(serializer), new ObservedClient(engine.calls.client(), observations), outbox);
+	}
+
+	private TaskTemplate(TaskEngine engine, TaskData data, ObservedClient observed, @Nullable Supplier<@Nullable Outbox> outbox) {
+		this.engine = engine;
 		this.calls = engine.calls;
-		this.settings = engine.settings();
-		this.serializer = serializer;
-		this.observed = new ObservedClient(this.calls.client(), observations);
+		this.data = data;
+		this.observed = observed;
 		this.outbox = outbox;
+		this.immediate = (outbox != null) ? new TaskTemplate(engine, data, observed, null) : this;
+	}
+
+	@Override
+	public ClusterTasks immediately() {
+		return this.immediate;
+	}
+
+	public TaskData data() {
+		return this.data;
 	}
 
 	@Override
@@ -146,63 +161,17 @@ public final class TaskTemplate implements ClusterTasks {
 		if (schedule != null) {
 			edit.setSchedule(Schedules.of(schedule, ZoneId.systemDefault()));
 		}
-		return edit.setData(serialize(task)).build();
+		return edit.setData(this.data.write(edit.getKey().getType(), task)).build();
 	}
 
-	private ByteString serialize(Task task) {
-		try {
-			byte[] bytes = (task.data() instanceof byte[] raw) ? raw : serializeForHandler(task);
-			if (bytes.length <= RequestLimits.VALUE_BYTES) {
-				return ByteString.copyFrom(bytes);
-			}
-		}
-		catch (RuntimeException ex) {
-			if (!(ex instanceof NotAppliedException rejected && rejected.reason() == Reason.LIMIT_EXCEEDED)) {
-				throw new NotAppliedException(Reason.INVALID_REQUEST,
-						"The %s was not stored because its data cannot be serialized. Cause: %s".formatted(task,
-								ex.getMessage()),
-						ex);
-			}
-		}
-		throw new NotAppliedException(Reason.LIMIT_EXCEEDED,
-				("The %s was not stored because its data exceeds the limit of %s bytes. Store the data elsewhere, "
-						+ "and pass its ID to the task.")
-					.formatted(task, RequestLimits.VALUE_BYTES),
-				null);
-	}
-
-	/**
-	 * Uses the handler's parameter type if it is known, so that the call fails if the
-	 * handler would miss the fields of a subclass.
-	 */
-	private byte[] serializeForHandler(Task task) {
-		Declared declared = this.dataTypes.get(qualify(task.type()));
-		return (declared != null && declared.raw() != Object.class && declared.raw().isInstance(task.data()))
-				? this.serializer.serialize(task.data(), declared.generic()) : this.serializer.serialize(task.data());
-	}
-
-	/** Announces as which Java type this instance reads the data of a task type. */
-	public void declare(String type, Class<?> raw, Type generic) {
-		this.dataTypes.put(type, new Declared(raw, generic));
-	}
+	
 
 	/** Calls the handler of a run in an observation. */
 	public void observe(Run run, Runnable handler) {
 		this.observed.run(run.task(), handler);
 	}
 
-	/** Converts the data of a task. */
-	public Object deserialize(StoredTask task, Type type) {
-		byte[] bytes = task.getData().toByteArray();
-		try {
-			return Objects.requireNonNull((type == byte[].class) ? bytes : this.serializer.deserialize(bytes, type),
-					"The deserialized value is null");
-		}
-		catch (RuntimeException ex) {
-			throw new ReadFailedException("The data of %s cannot be deserialized to %s. Cause: %s"
-				.formatted(TaskKeys.describe(task.getKey()), type.getTypeName(), ex.getMessage()), ex);
-		}
-	}
+	
 
 	private TaskEdit.Builder edit(Action action, String type, String id) {
 		return TaskEdit.newBuilder().setAction(action).setKey(TaskKeys.of(qualify(type), check("ID", id)));
@@ -210,7 +179,7 @@ public final class TaskTemplate implements ClusterTasks {
 
 	/** Validates a type, and adds the application's prefix if it has none. */
 	public String qualify(String type) {
-		return check("type", this.settings.qualify(type));
+		return check("type", this.engine.settings().qualify(type));
 	}
 
 	private static String check(String what, String name) {
@@ -227,17 +196,20 @@ public final class TaskTemplate implements ClusterTasks {
 	}
 
 	private String store(TaskEdit edit) {
-		Outbox present = this.outbox.get();
+		Outbox present = (this.outbox != null) ? this.outbox.get() : null;
 		if (present != null) {
 			awaitSupport();
 			checkQuota(edit);
 			this.observed.store(edit.toBuilder().setCommitted(true).build(),
 					(traced) -> present.add(Outbox.Kind.TASK, Operation.newBuilder().setTaskEdit(traced).build()));
 		}
-		else if (CallingThread.isInWritableTransaction()) {
+		else if (this.outbox != null && CallingThread.isInWritableTransaction()) {
 			throw invalid("The change of " + TaskKeys.describe(edit.getKey()) + " cannot be part of the current "
 					+ "transaction, which is not a JDBC transaction whose database has the table submarine_outbox. "
 					+ "Create that table, or make the call in a @TransactionalEventListener method.");
+		}
+		else if (this.outbox != null && !CallingThread.isInTransaction() && ReactiveTransactions.mayIncludeCaller()) {
+			throw invalid("The change of " + TaskKeys.describe(edit.getKey()) + " was not stored because " + ReactiveTransactions.REFUSAL);
 		}
 		else {
 			send(edit);
@@ -308,7 +280,7 @@ public final class TaskTemplate implements ClusterTasks {
 
 	@Override
 	public <T> Optional<T> findData(String type, String id, Class<T> dataType) {
-		return read(type, id, true).map((view) -> dataType.cast(deserialize(view.getTask(), dataType)));
+		return read(type, id, true).map((view) -> dataType.cast(this.data.read(view.getTask(), dataType)));
 	}
 
 	private Optional<TaskView> read(String type, String id, boolean withData) {
@@ -349,7 +321,6 @@ public final class TaskTemplate implements ClusterTasks {
 		return this.calls.query("count tasks", TaskQuery.newBuilder().setTypes(true), Query.Consistency.LOCAL);
 	}
 
-	private record Declared(Class<?> raw, Type generic) {
-	}
+	
 
 }

@@ -65,7 +65,7 @@ public final class Topics implements ClusterTopics, TopicTransport.Observer {
 
 	private final TopicReceiver receiver;
 
-	private final CallSiteWarning reactiveWarning = new CallSiteWarning(ClusterTopics.class);
+	
 
 	private final CompletableFuture<@Nullable Void> firstUse = new CompletableFuture<>();
 
@@ -141,11 +141,9 @@ public final class Topics implements ClusterTopics, TopicTransport.Observer {
 			}
 			return;
 		}
-		if (ReactiveTransactions.isAnyOpen()) {
-			this.reactiveWarning.log("A topic message was published while a reactive transaction was open. If the call "
-					+ "is part of that transaction, subscribers receive the message before the commit, and even after "
-					+ "a rollback. Publish the message after the transaction has completed, and use "
-					+ "ClusterTopics.immediately() to turn off this check.");
+		if (ReactiveTransactions.mayIncludeCaller()) {
+			throw new NotAppliedException(Reason.INVALID_REQUEST,
+					"The message for topic '%s' was not published because %s".formatted(topic, ReactiveTransactions.REFUSAL), null);
 		}
 		append(topic, "", type, payload, true);
 	}

@@ -12,6 +12,7 @@ import org.slf4j.Logger;
 import org.springframework.aop.framework.AopProxyUtils;
 import org.springframework.aop.support.AopUtils;
 import org.springframework.beans.factory.BeanFactory;
+import org.springframework.beans.factory.DisposableBean;
 import org.springframework.beans.factory.SmartInitializingSingleton;
 import org.springframework.beans.factory.config.BeanPostProcessor;
 import org.springframework.beans.factory.config.ConfigurableBeanFactory;
@@ -25,7 +26,7 @@ import org.springframework.transaction.TransactionExecutionListener;
  * not be enough, because Spring Boot applies those only to the transaction managers that
  * it auto-configures.
  */
-record TransactionManagerPostProcessor(BeanFactory beans) implements BeanPostProcessor, SmartInitializingSingleton {
+record TransactionManagerPostProcessor(BeanFactory beans) implements BeanPostProcessor, SmartInitializingSingleton, DisposableBean {
 
 	private static final Logger logger = Loggers.get(ClusterLocks.class);
 
@@ -57,7 +58,12 @@ record TransactionManagerPostProcessor(BeanFactory beans) implements BeanPostPro
 		}
 	}
 
-	private static void addListener(@Nullable Object bean) {
+	@Override
+	public void destroy() {
+		ReactiveTransactions.disableFor(this);
+	}
+
+	private void addListener(@Nullable Object bean) {
 		if (!(bean instanceof ConfigurableTransactionManager manager)) {
 			return;
 		}
@@ -67,6 +73,9 @@ record TransactionManagerPostProcessor(BeanFactory beans) implements BeanPostPro
 		}
 		TransactionExecutionListener listener = (manager instanceof PlatformTransactionManager blocking)
 				? new CommitCheck(blocking) : REACTIVE;
+		if (!(manager instanceof PlatformTransactionManager)) {
+			ReactiveTransactions.enableFor(this);
+		}
 		// The existing collection may be immutable or in use.
 		List<TransactionExecutionListener> listeners = new ArrayList<>(manager.getTransactionExecutionListeners());
 		if (!listeners.contains(listener)) {

@@ -89,8 +89,7 @@ final class HandlerMethod {
 				.build();
 			this.parameters.stream()
 				.filter((type) -> !type.equals(TaskContext.class))
-				.forEach((type) -> tasks.declare(registration.getKey().getType(),
-						ResolvableType.forType(type).toClass(), type));
+				.forEach((type) -> tasks.data().declare(registration.getKey().getType(), type));
 			return new Handler(registration, checked.number("concurrency", values.concurrency(), 1, MAX_CONCURRENCY),
 					checked.timeout(values.timeout()), (run) -> dispatch(run, tasks));
 		}
@@ -111,7 +110,7 @@ final class HandlerMethod {
 	private void invoke(Run run, TaskTemplate tasks) {
 		this.target.call(this.observations,
 				this.parameters.stream()
-					.map((type) -> type.equals(TaskContext.class) ? run : tasks.deserialize(run.task(), type))
+					.map((type) -> type.equals(TaskContext.class) ? run : tasks.data().readWhole(run.task(), type))
 					.toArray());
 	}
 

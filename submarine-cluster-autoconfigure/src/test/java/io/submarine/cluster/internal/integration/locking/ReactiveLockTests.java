@@ -5,6 +5,7 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
 
+import io.submarine.cluster.Cluster;
 import io.submarine.cluster.LockTimeoutException;
 import io.submarine.cluster.NotAppliedException;
 import io.submarine.cluster.OutcomeUnknownException;
@@ -13,6 +14,8 @@ import io.submarine.cluster.event.ClusterEventType;
 import io.submarine.cluster.lock.ClusterLock;
 import io.submarine.cluster.lock.ClusterLocked;
 import io.submarine.cluster.lock.ClusterLocks;
+import io.submarine.cluster.task.Task;
+import io.submarine.cluster.task.TaskInfo;
 import io.submarine.cluster.testing.Instances;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
@@ -22,6 +25,7 @@ import org.junit.jupiter.api.extension.RegisterExtension;
 import reactor.core.publisher.Flux;
 import reactor.core.publisher.Mono;
 import reactor.core.publisher.Sinks;
+import reactor.core.scheduler.Schedulers;
 import reactor.util.context.ContextView;
 
 import org.springframework.boot.test.system.CapturedOutput;
@@ -40,7 +44,7 @@ import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
 import static org.awaitility.Awaitility.await;
 
 @Tag("server")
-@ExtendWith(OutputCaptureExtension.class)
+
 class ReactiveLockTests {
 
 	private static final Duration LIMIT = Duration.ofSeconds(30);
@@ -107,14 +111,48 @@ class ReactiveLockTests {
 	}
 
 	@Test
-	void publishingAnEventInAReactiveTransactionLogsAWarning(CapturedOutput output) {
-		ClusterEventPublisher events = this.context.getBean(ClusterEventPublisher.class);
-		this.orders.transactional(Mono.fromFuture(() -> events.immediately().publishAsync(new Ordered(1))))
-			.block(LIMIT);
-		events.publish(new Ordered(2));
-		assertThat(output).doesNotContain("reactive transaction");
-		this.orders.transactional(Mono.fromFuture(() -> events.publishAsync(new Ordered(3)))).block(LIMIT);
-		assertThat(output).contains("An event was published while a reactive transaction was open");
+	void eventsMessagesAndTasksOfAReactiveTransactionAreRefusedUnlessTheyIgnoreTransactions() {
+		Cluster cluster = this.context.getBean(Cluster.class);
+		List<Object> received = new CopyOnWriteArrayList<>();
+		cluster.events().subscribe(Ordered.class, (event) -> received.add("event " + event.payload().id()));
+		cluster.topics().subscribe("orders", Ordered.class, (message) -> received.add("message " + message.id()));
+		List<Runnable> calls = List.of(() -> cluster.events().publish(new Ordered(1)),
+				() -> cluster.topics().publish("orders", new Ordered(1)),
+				() -> cluster.tasks().enqueue(Task.of("ship", "x").id("1")));
+		for (Runnable call : calls) {
+			assertRefused(Mono.fromRunnable(call).subscribeOn(Schedulers.boundedElastic()));
+		}
+		assertRefused(Mono.delay(Duration.ofMillis(1))
+			.then(Mono.fromFuture(() -> cluster.events().publishAsync(new Ordered(1)))));
+		this.orders.transactional(Mono.fromRunnable(() -> {
+			cluster.events().immediately().publish(new Ordered(2));
+			cluster.topics().immediately().publish("orders", new Ordered(2));
+			cluster.tasks().immediately().enqueue(Task.of("ship", "x").id("2"));
+		})).block(LIMIT);
+		await().untilAsserted(() -> assertThat(received).containsExactlyInAnyOrder("event 2", "message 2"));
+		assertThat(cluster.tasks().list("ship")).extracting(TaskInfo::id).containsExactly("2");
+	}
+
+	private void assertRefused(Mono<?> call) {
+		assertThatExceptionOfType(NotAppliedException.class)
+			.isThrownBy(() -> this.orders.transactional(call).block(LIMIT))
+			.withMessageContaining("reactive transaction");
+	}
+
+	@Test
+	void blockingCodeCanPublishWhileAReactiveTransactionIsOpen() {
+		Sinks.One<Integer> end = Sinks.one();
+		CompletableFuture<Integer> transaction = this.orders.transactional(end.asMono()).toFuture();
+		assertThat(this.context.getBean(ClusterEventPublisher.class).publish(new Ordered(1)).revision()).isPositive();
+		end.tryEmitValue(1).orThrow();
+		assertThat(transaction).succeedsWithin(LIMIT);
+	}
+
+	@Test
+	void reactiveCodeCanPublishWithoutAReactiveTransactionManager() {
+		this.context.close();
+		ClusterEventPublisher events = this.instances.start().getBean(ClusterEventPublisher.class);
+		assertThat(Mono.fromFuture(() -> events.publishAsync(new Ordered(1))).block(LIMIT).revision()).isPositive();
 	}
 
 	@Test

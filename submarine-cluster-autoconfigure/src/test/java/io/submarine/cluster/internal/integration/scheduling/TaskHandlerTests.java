@@ -1,6 +1,7 @@
 package io.submarine.cluster.internal.integration.scheduling;
 
 import java.io.IOException;
+import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
@@ -173,6 +174,17 @@ class TaskHandlerTests {
 			.withMessageContaining("would be deserialized as a java.lang.Integer");
 		this.tasks.enqueue(Task.of("untyped", Map.of("id", 7)).id("1").after(Duration.ofHours(1)));
 		assertThat(this.tasks.list("untyped")).extracting(TaskInfo::id).containsExactly("1");
+	}
+
+	@Test
+	void taskFailsAndKeepsItsDataIfTheHandlerWouldMissAField() {
+		Handlers handlers = start();
+		// Raw JSON passes no check, like the data of an instance without the handler.
+		byte[] json = "[{\"name\":\"a\",\"epochs\":3}]".getBytes(StandardCharsets.UTF_8);
+		this.tasks.enqueue(Task.of("train", json).id("1"));
+		assertThat(awaitState("train", "1", State.FAILED).lastFailure().message()).contains("$[0].epochs");
+		assertThat(this.tasks.findData("train", "1", byte[].class)).contains(json);
+		assertThat(handlers.seen).isEmpty();
 	}
 
 	@Test

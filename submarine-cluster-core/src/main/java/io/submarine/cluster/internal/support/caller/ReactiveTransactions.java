@@ -1,9 +1,11 @@
 package io.submarine.cluster.internal.support.caller;
 
 import java.util.LinkedHashSet;
+import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.WeakHashMap;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Consumer;
 
 /**
@@ -13,7 +15,18 @@ import java.util.function.Consumer;
  */
 public final class ReactiveTransactions {
 
+	/** The reason why a call is refused if {@link #mayIncludeCaller()} is true. */
+	public static final String REFUSAL = "reactive code made the call, and the library cannot wait for the commit of "
+			+ "a reactive transaction. Make the call outside the transaction or after its commit, and confirm that "
+			+ "by calling immediately() first.";
+
 	private static final int MAX_TASKS = 1_000;
+
+	private static final List<String> REACTIVE_PACKAGES = List.of("reactor.core.", "kotlin.coroutines.",
+			"kotlinx.coroutines.");
+
+	/** The applications that have a reactive transaction manager. */
+	private static final Set<Object> APPLICATIONS = ConcurrentHashMap.newKeySet();
 
 	/**
 	 * The tasks to run after each transaction. The keys are weak, because Spring does not
@@ -22,6 +35,25 @@ public final class ReactiveTransactions {
 	private static final Map<Object, Set<Consumer<Boolean>>> OPEN = new WeakHashMap<>();
 
 	private ReactiveTransactions() {
+	}
+
+	public static void enableFor(Object application) {
+		APPLICATIONS.add(application);
+	}
+
+	public static void disableFor(Object application) {
+		APPLICATIONS.remove(application);
+	}
+
+	/**
+	 * Returns whether the calling code could be part of a reactive transaction. The result
+	 * does not depend on whether a transaction is open, because a call outside a
+	 * transaction would then be refused only under load, and never in a test.
+	 */
+	public static boolean mayIncludeCaller() {
+		return !APPLICATIONS.isEmpty() && StackWalker.getInstance()
+			.walk((frames) -> frames.map(StackWalker.StackFrame::getClassName)
+				.anyMatch((name) -> REACTIVE_PACKAGES.stream().anyMatch(name::startsWith)));
 	}
 
 	public static void opened(Object transaction) {

@@ -1,0 +1,113 @@
+package io.submarine.cluster.internal.task;
+
+import java.lang.reflect.Type;
+import java.util.Map;
+import java.util.Objects;
+import java.util.concurrent.ConcurrentHashMap;
+
+import com.fasterxml.jackson.annotation.JsonIgnoreProperties;
+import com.google.protobuf.ByteString;
+import io.submarine.cluster.NotAppliedException;
+import io.submarine.cluster.NotAppliedException.Reason;
+import io.submarine.cluster.ReadFailedException;
+import io.submarine.cluster.internal.protocol.RequestLimits;
+import io.submarine.cluster.internal.protocol.TaskKeys;
+import io.submarine.cluster.internal.protocol.StoredTask;
+import io.submarine.cluster.metadata.MetadataSerializer;
+import io.submarine.cluster.task.Task;
+
+import org.springframework.core.ResolvableType;
+import org.springframework.core.annotation.AnnotationUtils;
+
+/**
+ * Converts the data of tasks, and verifies that a handler receives all of that data.
+ * Thread-safe.
+ */
+public final class TaskData {
+
+	private final MetadataSerializer serializer;
+
+	/** The parameter types of this instance's handlers, by task type. */
+	private final Map<String, ResolvableType> parameters = new ConcurrentHashMap<>();
+
+	TaskData(MetadataSerializer serializer) {
+		this.serializer = serializer;
+	}
+
+	/** Announces as which Java type this instance reads the data of a task type. */
+	public void declare(String type, Type parameter) {
+		this.parameters.put(type, ResolvableType.forType(parameter));
+	}
+
+	ByteString write(String type, Task task) {
+		try {
+			byte[] bytes = (task.data() instanceof byte[] raw) ? raw : serialize(type, task.data());
+			if (bytes.length <= RequestLimits.VALUE_BYTES) {
+				return ByteString.copyFrom(bytes);
+			}
+		}
+		catch (RuntimeException ex) {
+			if (!(ex instanceof NotAppliedException rejected && rejected.reason() == Reason.LIMIT_EXCEEDED)) {
+				throw new NotAppliedException(Reason.INVALID_REQUEST,
+						"The %s was not stored because its data cannot be serialized. Cause: %s".formatted(task,
+								ex.getMessage()),
+						ex);
+			}
+		}
+		throw new NotAppliedException(Reason.LIMIT_EXCEEDED,
+				("The %s was not stored because its data exceeds the limit of %s bytes. Store the data elsewhere, "
+						+ "and pass its ID to the task.")
+					.formatted(task, RequestLimits.VALUE_BYTES),
+				null);
+	}
+
+	/**
+	 * Uses the handler's parameter type if it is known, so that the call fails if the
+	 * handler would miss the fields of a subclass.
+	 */
+	private byte[] serialize(String type, Object data) {
+		ResolvableType parameter = this.parameters.getOrDefault(type, ResolvableType.NONE);
+		return (parameter.toClass() != Object.class && parameter.toClass().isInstance(data))
+				? this.serializer.serialize(data, parameter.getType()) : this.serializer.serialize(data);
+	}
+
+	Object read(StoredTask task, Type type) {
+		byte[] bytes = task.getData().toByteArray();
+		try {
+			return (type == byte[].class) ? bytes : deserialize(bytes, type);
+		}
+		catch (RuntimeException ex) {
+			throw new ReadFailedException("The data of %s cannot be deserialized to %s. Cause: %s"
+				.formatted(TaskKeys.describe(task.getKey()), type.getTypeName(), ex.getMessage()), ex);
+		}
+	}
+
+	private Object deserialize(byte[] bytes, Type type) {
+		return Objects.requireNonNull(this.serializer.deserialize(bytes, type), "The deserialized value is null");
+	}
+
+	/**
+	 * Returns the argument for a handler. The instance that stored the task may not have
+	 * known the handler's type, and a successful run deletes the only copy of the data.
+	 * @throws ReadFailedException if the type would drop or change a part of the data
+	 */
+	public Object readWhole(StoredTask task, Type type) {
+		Object value = read(task, type);
+		JsonIgnoreProperties tolerance = AnnotationUtils.findAnnotation(ResolvableType.forType(type).toClass(),
+				JsonIgnoreProperties.class);
+		if (type == byte[].class || (tolerance != null && tolerance.ignoreUnknown())) {
+			return value;
+		}
+		try {
+			DataLoss.check(task.getData().toByteArray(), this.serializer.serialize(value, type),
+					(json) -> this.serializer.serialize(deserialize(json, type), type));
+			return value;
+		}
+		catch (RuntimeException ex) {
+			throw new ReadFailedException(("The handler was not called because %s may not preserve the data of %s. "
+					+ "Change that type, or annotate it with @JsonIgnoreProperties(ignoreUnknown = true). Cause: %s")
+				.formatted(type.getTypeName(), TaskKeys.describe(task.getKey()), ex.getMessage()), ex);
+		}
+	}
+
+}

@@ -1,0 +1,89 @@
+package io.submarine.cluster.internal.task;
+
+import java.math.BigDecimal;
+import java.time.LocalDate;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.TreeSet;
+
+import com.fasterxml.jackson.annotation.JsonAlias;
+import com.fasterxml.jackson.annotation.JsonIgnoreProperties;
+import com.fasterxml.jackson.annotation.JsonProperty;
+import com.google.protobuf.ByteString;
+import io.submarine.cluster.ReadFailedException;
+import io.submarine.cluster.internal.protocol.StoredTask;
+import io.submarine.cluster.metadata.JsonMetadataSerializer;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
+import tools.jackson.databind.JsonNode;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
+
+class TaskDataTests {
+
+	private final TaskData data = new TaskData(new JsonMetadataSerializer());
+
+	@ParameterizedTest
+	@CsvSource(delimiter = '|', quoteCharacter = '`', textBlock = """
+			{'id':7,'coupon':'x'}                              | $.coupon
+			{'id':7,'lines':[{'sku':'a'},{'sku':'b','vat':1}]} | $.lines[1].vat
+			{'id':7,'tags':['a','a']}                          | $.tags
+			{'id':7,'day':'2026-03-01T10:15:00'}               | $.day
+			{'id':7,'weight':0.123456789012}                   | $.weight
+			""")
+	void dataThatTheTypeWouldDropOrChangeIsRefused(String json, String path) {
+		assertThatExceptionOfType(ReadFailedException.class).isThrownBy(() -> read(json, Order.class))
+			.withMessageContaining("The value at " + path + " would be dropped or changed");
+	}
+
+	@ParameterizedTest
+	@ValueSource(strings = { "{'id':7}", "{'id':'7','coupon':null}", "{'number':7}", "{'id':7,'large':true}",
+			"{'id':7,'tags':['b','a'],'weight':2}", "{'id':7,'lines':[{'article':'a'},{'article':'b'}]}" })
+	void addedRenamedComputedAndReorderedValuesAreNoLoss(String json) {
+		assertThat(((Order) read(json, Order.class)).id()).isEqualTo(7);
+	}
+
+	@Test
+	void primitiveAndUntypedParametersReceiveTheData() {
+		assertThat(read("7", long.class)).isEqualTo(7L);
+		assertThat(read("7", double.class)).isEqualTo(7.0);
+		assertThat(read("{'price': 19.90}", Object.class)).isEqualTo(Map.of("price", new BigDecimal("19.90")));
+		assertThat(read("{'id': 7}", JsonNode.class)).hasToString("{\"id\":7}");
+	}
+
+	@Test
+	void typeCanIgnoreUnknownPropertiesExplicitly() {
+		assertThat(read("{'id':7,'coupon':'x'}", Summary.class)).isEqualTo(new Summary(7));
+	}
+
+	private Object read(String json, Class<?> type) {
+		return this.data
+			.readWhole(StoredTask.newBuilder().setData(ByteString.copyFromUtf8(json.replace('\'', '"'))).build(), type);
+	}
+
+	record Order(@JsonAlias("number") long id, List<Line> lines, Set<String> tags, LocalDate day, float weight) {
+
+		Order {
+			tags = (tags != null) ? new LinkedHashSet<>(new TreeSet<>(tags)) : Set.of();
+		}
+
+		@JsonProperty
+		boolean large() {
+			return this.weight > 10;
+		}
+
+	}
+
+	record Line(@JsonAlias("article") String sku) {
+	}
+
+	@JsonIgnoreProperties(ignoreUnknown = true)
+	record Summary(long id) {
+	}
+
+}
