@@ -37,7 +37,8 @@ public interface ClusterTopics {
 	 * store. A {@code byte[]} is sent unchanged
 	 * @throws IllegalArgumentException if the topic name is invalid
 	 * @throws io.submarine.cluster.NotAppliedException if the message cannot be
-	 * serialized or the call may be part of a reactive transaction ({@code INVALID_REQUEST}), if it exceeds 4 MB or a quarter of
+	 * serialized or the call may be part of a reactive transaction
+	 * ({@code INVALID_REQUEST}), if it exceeds 4 MB or a quarter of
 	 * {@code submarine.cluster.topics.buffer-size} or the limit for one database
 	 * transaction ({@code LIMIT_EXCEEDED}), or if this instance has been stopped
 	 * ({@code SERVER_UNAVAILABLE}). No subscriber receives the message in these cases

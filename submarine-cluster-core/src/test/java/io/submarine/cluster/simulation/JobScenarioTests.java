@@ -103,10 +103,10 @@ class JobScenarioTests {
 	void jobThatWasDisabledDoesNotRunAPastTimeOfItsNewSchedule() {
 		Instance instance = start(HOURLY, 0);
 		at("12:03:00");
-		instance.engine.reschedule(instance.handler(TaskSimulation.job(JOB, TaskSimulation.cron("-"), 0), null));
+		instance.engine.reschedule(instance.handler(TaskSimulation.job(JOB, TaskSimulation.cron("-"), 0), null), true);
 		at("12:06:00");
 		instance.engine
-			.reschedule(instance.handler(TaskSimulation.job(JOB, TaskSimulation.cron("0 2 * * * *"), 0), null));
+			.reschedule(instance.handler(TaskSimulation.job(JOB, TaskSimulation.cron("0 2 * * * *"), 0), null), true);
 		at("13:01:59");
 		assertThat(planned()).containsExactly("12:00", "13:02");
 	}
@@ -116,10 +116,10 @@ class JobScenarioTests {
 		Instance instance = start(HOURLY, 0);
 		start(HOURLY, 0);
 		Handler changed = instance.handler(TaskSimulation.job(JOB, TaskSimulation.cron("0 5 * * * *"), 0), null);
-		instance.engine.reschedule(changed);
+		instance.engine.reschedule(changed, true);
 		at("12:04:59");
 		this.sim.commands.clear();
-		instance.engine.reschedule(changed);
+		instance.engine.reschedule(changed, true);
 		this.sim.advance(1_000);
 		assertThat(this.sim.commands).isEmpty();
 		instance.engine.remove(changed);
@@ -138,7 +138,7 @@ class JobScenarioTests {
 		this.sim.cluster.refusals = 1;
 		this.sim.starts.get(0).end(null);
 		instance.engine
-			.reschedule(instance.handler(TaskSimulation.job(JOB, TaskSimulation.cron("0 0 */2 * * *"), 1), null));
+			.reschedule(instance.handler(TaskSimulation.job(JOB, TaskSimulation.cron("0 0 */2 * * *"), 1), null), true);
 		this.sim.advance(20_000);
 		this.sim.cluster.refusals = 0;
 		this.sim.advance(15_000);

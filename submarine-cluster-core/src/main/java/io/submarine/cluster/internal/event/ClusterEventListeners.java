@@ -37,7 +37,6 @@ import org.springframework.beans.factory.support.ScopeNotActiveException;
 import org.springframework.context.ApplicationEventPublisher;
 import org.springframework.context.ApplicationEventPublisherAware;
 import org.springframework.context.Lifecycle;
-import org.springframework.core.annotation.AnnotatedElementUtils;
 import org.springframework.util.ClassUtils;
 
 /**
@@ -91,20 +90,15 @@ public final class ClusterEventListeners extends PhasedLifecycle implements Clus
 		return !methods(ClassUtils.getUserClass(type)).isEmpty();
 	}
 
-	private static Map<Method, ClusterEventListener> methods(Class<?> type) {
+	private static Set<Method> methods(Class<?> type) {
 		try {
-			Map<Method, ClusterEventListener> found = new LinkedHashMap<>();
-			for (Method method : BeanMethods.annotatedWith(type, ClusterEventListener.class)) {
-				found.put(method, Objects
-					.requireNonNull(AnnotatedElementUtils.findMergedAnnotation(method, ClusterEventListener.class)));
-			}
-			return found;
+			return BeanMethods.annotatedWith(type, ClusterEventListener.class);
 		}
 		catch (IllegalStateException ex) {
 			// A method signature refers to a class that is not on the classpath. Such a
 			// bean is never created, so it can be ignored.
 			logger.debug("Cannot inspect {} for @ClusterEventListener methods", type, ex);
-			return Map.of();
+			return Set.of();
 		}
 	}
 
@@ -149,12 +143,11 @@ public final class ClusterEventListeners extends PhasedLifecycle implements Clus
 		ListenerIds ids = new ListenerIds(found);
 		Map<String, List<ListenerMethod>> shared = new LinkedHashMap<>();
 		for (ListenerMethod method : found) {
-			String id = ids.of(method);
 			if (method.order() != null) {
-				shared.computeIfAbsent(id, (key) -> new ArrayList<>()).add(method);
+				shared.computeIfAbsent(ids.of(method), (id) -> new ArrayList<>()).add(method);
 			}
 			else {
-				add(id, List.of(method));
+				add(ids.of(method), List.of(method));
 			}
 		}
 		shared.forEach(this::add);
@@ -191,9 +184,8 @@ public final class ClusterEventListeners extends PhasedLifecycle implements Clus
 
 	private List<ListenerMethod> methods(String name, Class<?> type, ConfigurableListableBeanFactory beans) {
 		String seen = ScopedProxyUtils.isScopedTarget(name) ? ScopedProxyUtils.getOriginalBeanName(name) : name;
-		List<ListenerMethod> all = methods(type).entrySet()
-			.stream()
-			.map((method) -> new ListenerMethod(beans, this.results, seen, type, method.getKey(), method.getValue()))
+		List<ListenerMethod> all = methods(type).stream()
+			.map((method) -> new ListenerMethod(beans, this.results, seen, type, method))
 			.toList();
 		List<ListenerMethod> gapMethods = all.stream().filter(ListenerMethod::isGapMethod).toList();
 		List<ListenerMethod> listeners = all.stream().filter((method) -> !method.isGapMethod()).toList();

@@ -28,7 +28,6 @@ import io.submarine.cluster.internal.protocol.Command;
 import io.submarine.cluster.internal.protocol.Keys;
 import io.submarine.cluster.internal.protocol.LocalServer;
 import io.submarine.cluster.internal.protocol.Operation;
-import io.submarine.cluster.internal.support.caller.CallSiteWarning;
 import io.submarine.cluster.internal.support.caller.CallingThread;
 import io.submarine.cluster.internal.support.caller.ReactiveTransactions;
 import io.submarine.cluster.metadata.Watch;
@@ -70,8 +69,6 @@ public final class ClusterEventTemplate implements ClusterEventPublisher {
 	private final DeferredEvents deferred;
 
 	private final List<Outbox> outboxes = new CopyOnWriteArrayList<>();
-
-	
 
 	private volatile long maxDeferredBytes = Long.MAX_VALUE;
 
@@ -217,7 +214,8 @@ public final class ClusterEventTemplate implements ClusterEventPublisher {
 			EventMessage message = encode(event, target);
 			// A future that waited for the commit would deadlock a caller that joins the
 			// future inside the transaction.
-			return (transactional && mustDefer()) ? CompletableFuture.completedFuture(defer(message, false)) : submit(message);
+			return (transactional && mustDefer()) ? CompletableFuture.completedFuture(defer(message, false))
+					: submit(message);
 		});
 	}
 

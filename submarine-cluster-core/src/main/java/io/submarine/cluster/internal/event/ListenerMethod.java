@@ -4,6 +4,7 @@ import java.lang.reflect.InvocationTargetException;
 import java.lang.reflect.Method;
 import java.util.Arrays;
 import java.util.List;
+import java.util.Objects;
 import java.util.concurrent.ExecutionException;
 import java.util.stream.Stream;
 
@@ -21,6 +22,7 @@ import org.springframework.core.CoroutinesUtils;
 import org.springframework.core.DefaultParameterNameDiscoverer;
 import org.springframework.core.KotlinDetector;
 import org.springframework.core.ResolvableType;
+import org.springframework.core.annotation.AnnotatedElementUtils;
 import org.springframework.core.annotation.OrderUtils;
 import org.springframework.expression.AccessException;
 import org.springframework.expression.EvaluationContext;
@@ -73,11 +75,12 @@ final class ListenerMethod implements ListenerTarget {
 	 * method's parameters are invalid.
 	 */
 	ListenerMethod(ConfigurableListableBeanFactory beans, ApplicationEventPublisher results, String bean, Class<?> type,
-			Method method, ClusterEventListener annotation) {
+			Method method) {
 		this.beans = beans;
 		this.bean = bean;
 		this.method = method;
-		this.annotation = annotation;
+		this.annotation = Objects
+			.requireNonNull(AnnotatedElementUtils.findMergedAnnotation(method, ClusterEventListener.class));
 		this.results = new ListenerResults(method, results);
 		this.suspending = KotlinDetector.isSuspendingFunction(method);
 		this.parameters = Arrays.copyOf(method.getParameterTypes(),

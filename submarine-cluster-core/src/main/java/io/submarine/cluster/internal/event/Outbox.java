@@ -32,28 +32,18 @@ public interface Outbox {
 		 * Events. The committing thread waits for the relay, because its next event could
 		 * otherwise overtake the stored events.
 		 */
-		EVENT(true),
+		EVENT,
 
 		/**
 		 * Cache evictions, whose order does not matter.
 		 */
-		EVICTION(false),
+		EVICTION,
 
 		/**
 		 * Changes of tasks. The committing thread waits for the relay, so that it can
 		 * then find its tasks.
 		 */
-		TASK(true);
-
-		private final boolean awaited;
-
-		Kind(boolean awaited) {
-			this.awaited = awaited;
-		}
-
-		public boolean isAwaited() {
-			return this.awaited;
-		}
+		TASK
 
 	}
 

@@ -50,7 +50,8 @@ final class DataLoss {
 	static void check(byte[] stored, byte[] rewritten, UnaryOperator<byte[]> rewrite) {
 		String loss;
 		try {
-			loss = Arrays.equals(stored, rewritten) ? null : new DataLoss(JSON.readTree(stored), rewrite).find(JSON.readTree(rewritten));
+			loss = Arrays.equals(stored, rewritten) ? null
+					: new DataLoss(JSON.readTree(stored), rewrite).find(JSON.readTree(rewritten));
 		}
 		catch (JacksonException ex) {
 			return;

@@ -48,6 +48,9 @@ public final class JobMonitor {
 	/** A run that starts later than this is logged as caught up. */
 	private static final long PUNCTUAL_MILLIS = 2_000;
 
+	/** How long before this instance could run a job a cron run may have been due. */
+	final Duration maxDelay;
+
 	private final TaskCalls calls;
 
 	private final Loop loop;
@@ -71,11 +74,12 @@ public final class JobMonitor {
 
 	private volatile long refreshedNanos;
 
-	JobMonitor(TaskCalls calls, Loop loop, Runs runs, String application) {
+	JobMonitor(TaskCalls calls, Loop loop, Runs runs, String application, Duration maxDelay) {
 		this.calls = calls;
 		this.loop = loop;
 		this.runs = runs;
 		this.application = application;
+		this.maxDelay = maxDelay;
 	}
 
 	synchronized void added(String name) {
@@ -209,8 +213,8 @@ public final class JobMonitor {
 			.orElse(Duration.ZERO);
 	}
 
-	void report(WorkResult result, Duration maxDelay) {
-		result.getNoticesList().forEach((notice) -> report(notice, maxDelay));
+	void report(WorkResult result) {
+		result.getNoticesList().forEach(this::report);
 		for (StoredTask task : result.getClaimedList()) {
 			TaskRun run = (task.getRunsCount() > 0) ? task.getRuns(0) : TaskRun.getDefaultInstance();
 			if (run.getManual() && run.getAttempt() == 1) {
@@ -224,7 +228,7 @@ public final class JobMonitor {
 		}
 	}
 
-	private void report(TaskNotice notice, Duration maxDelay) {
+	private void report(TaskNotice notice) {
 		Job job = TaskKeys.isJob(notice.getKey()) ? this.jobs.get(notice.getKey().getId()) : null;
 		Job counters = (job != null) ? job : new Job();
 		String task = TaskKeys.describe(notice.getKey());
@@ -235,7 +239,7 @@ public final class JobMonitor {
 					(plan.getMissed() == Planner.MAX_COUNT) ? " or more" : "",
 					Instant.ofEpochMilli(plan.getUntilMillis()),
 					plan.getRun() ? "Only the most recent run is caught up." : "No instance could run it within "
-							+ maxDelay.toSeconds() + " s (submarine.cluster.jobs.max-delay).");
+							+ this.maxDelay.toSeconds() + " s (submarine.cluster.jobs.max-delay).");
 		}
 		else if (notice.hasInterrupted()) {
 			counters.interrupted.addAndGet(notice.getRepeated() ? 0 : 1);

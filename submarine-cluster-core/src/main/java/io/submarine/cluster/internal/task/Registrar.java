@@ -182,9 +182,8 @@ final class Registrar {
 	}
 
 	private void completeFlushes() {
-		List<CompletableFuture<Void>> done = List.copyOf(this.flushes);
+		this.flushes.forEach((flush) -> flush.complete(null));
 		this.flushes.clear();
-		done.forEach((flush) -> flush.complete(null));
 	}
 
 	private void report(Throwable failure) {

@@ -34,9 +34,6 @@ public final class Run implements TaskContext {
 	private final CountDownLatch taken = new CountDownLatch(1);
 
 	@GuardedBy("this")
-	private boolean begun;
-
-	@GuardedBy("this")
 	private @Nullable Thread thread;
 
 	/** The result that replaces the method's own, because the run was revoked. */
@@ -111,10 +108,9 @@ public final class Run implements TaskContext {
 	 * @param runner the thread to interrupt if the run is revoked
 	 */
 	public synchronized boolean begin(@Nullable Thread runner) {
-		if (this.begun) {
+		if (this.taken.getCount() == 0) {
 			return false;
 		}
-		this.begun = true;
 		this.thread = runner;
 		this.taken.countDown();
 		return true;

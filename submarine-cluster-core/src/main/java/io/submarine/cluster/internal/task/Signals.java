@@ -8,11 +8,10 @@ import org.jspecify.annotations.Nullable;
 
 import io.submarine.cluster.FeedGap;
 import io.submarine.cluster.internal.client.feed.FeedCursor;
+import io.submarine.cluster.internal.client.feed.FeedEnd;
 import io.submarine.cluster.internal.client.feed.FeedFilter;
 import io.submarine.cluster.internal.client.feed.FeedFollower;
 import io.submarine.cluster.internal.protocol.FeedItem;
-import io.submarine.cluster.internal.protocol.Get;
-import io.submarine.cluster.internal.protocol.Query;
 import io.submarine.cluster.internal.protocol.TaskKeys;
 import io.submarine.cluster.internal.support.concurrent.Loop;
 
@@ -54,10 +53,9 @@ final class Signals implements FeedFollower.Reader {
 
 	@Override
 	public CompletableFuture<FeedFollower.Start> read() {
-		Query query = Query.newBuilder().setGet(Get.newBuilder().setKey(TaskKeys.SIGNAL)).build();
-		return this.calls.client().query("watch the tasks", query, this.calls.timeout()).thenApply((reply) -> () -> {
+		return FeedEnd.find(this.calls.client(), this.calls.timeout()).thenApply((end) -> () -> {
 			this.onSignal.run();
-			return FeedCursor.after(reply.getRevision()).in(reply.getHistory());
+			return end;
 		});
 	}
 

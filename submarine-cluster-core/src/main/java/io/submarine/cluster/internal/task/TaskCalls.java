@@ -18,6 +18,7 @@ import io.submarine.cluster.internal.protocol.FormatLevel;
 import io.submarine.cluster.internal.protocol.Keys;
 import io.submarine.cluster.internal.protocol.ListQuery;
 import io.submarine.cluster.internal.protocol.Query;
+import io.submarine.cluster.internal.protocol.QueryReply;
 import io.submarine.cluster.internal.protocol.Reply;
 import io.submarine.cluster.internal.protocol.TaskKeys;
 import io.submarine.cluster.internal.protocol.TaskQuery;
@@ -48,21 +49,12 @@ record TaskCalls(ClusterClient client, Duration timeout) {
 	 */
 	CompletableFuture<TaskReply> query(String what, TaskQuery.Builder query, Query.Consistency consistency) {
 		Query request = Query.newBuilder().setConsistency(consistency).setTasks(query).build();
-		CompletableFuture<TaskReply> result = new CompletableFuture<>();
-		var unused = ReplyReader.startAsync(() -> this.client.query(what, request, this.timeout))
-			.whenComplete((reply, failure) -> {
-				if (failure == null) {
-					result.complete(reply.getTasks());
-				}
-				else if (failure instanceof NotAppliedException rejected
-						&& rejected.reason() == Reason.INVALID_REQUEST) {
-					result.complete(TaskReply.getDefaultInstance());
-				}
-				else {
-					result.completeExceptionally(failure);
-				}
-			});
-		return result;
+		return ReplyReader.startAsync(() -> this.client.query(what, request, this.timeout))
+			.exceptionallyCompose((failure) -> (failure instanceof NotAppliedException rejected
+					&& rejected.reason() == Reason.INVALID_REQUEST)
+							? CompletableFuture.completedFuture(QueryReply.getDefaultInstance())
+							: CompletableFuture.failedFuture(failure))
+			.thenApply(QueryReply::getTasks);
 	}
 
 	CompletableFuture<TaskReply> query(String what, TaskQuery.Builder query) {
@@ -78,28 +70,21 @@ record TaskCalls(ClusterClient client, Duration timeout) {
 	 * Reads the selected tasks page by page, up to the selection's limit if it has one.
 	 */
 	CompletableFuture<List<TaskView>> select(TaskSelection selection, Query.Consistency consistency) {
-		CompletableFuture<List<TaskView>> result = new CompletableFuture<>();
-		select(selection, consistency, new ArrayList<>(), result);
-		return result;
+		return select(selection, consistency, new ArrayList<>());
 	}
 
-	private void select(TaskSelection selection, Query.Consistency consistency, List<TaskView> found,
-			CompletableFuture<List<TaskView>> result) {
-		var unused = query("list tasks", TaskQuery.newBuilder().setSelection(selection), consistency)
-			.whenCompleteAsync((page, failure) -> {
-				if (failure != null) {
-					result.completeExceptionally(failure);
-					return;
-				}
+	private CompletableFuture<List<TaskView>> select(TaskSelection selection, Query.Consistency consistency,
+			List<TaskView> found) {
+		return query("list tasks", TaskQuery.newBuilder().setSelection(selection), consistency)
+			.thenComposeAsync((page) -> {
 				found.addAll(page.getTasksList());
 				if (!page.getMore() || page.getTasksCount() == selection.getLimit() || selection.getKeysCount() > 0) {
-					result.complete(found);
-					return;
+					return CompletableFuture.completedFuture(found);
 				}
-				select(selection.toBuilder()
+				return select(selection.toBuilder()
 					.setAfter(found.get(found.size() - 1).getTask().getKey().getId())
 					.setLimit(Math.max(0, selection.getLimit() - page.getTasksCount()))
-					.build(), consistency, found, result);
+					.build(), consistency, found);
 			}, this.client.ownTasks());
 	}
 

@@ -9,7 +9,6 @@ import io.submarine.cluster.internal.client.ClusterClient;
 import io.submarine.cluster.internal.protocol.TaskKey;
 import io.submarine.cluster.internal.protocol.TaskKeys;
 import io.submarine.cluster.internal.protocol.TaskSchedule;
-import io.submarine.cluster.internal.protocol.WorkResult;
 import io.submarine.cluster.internal.support.concurrent.Loop;
 import io.submarine.cluster.internal.support.concurrent.RecoveringLoop;
 import io.submarine.cluster.internal.support.concurrent.Scheduler;
@@ -50,9 +49,8 @@ public final class TaskEngine {
 		this.runs = new Runs(client, this.loop, settings.longRunThreshold(), this::changed);
 		this.registrar = new Registrar(this.calls, this.loop, lease,
 				new Migration(this.calls, this.loop, settings.application()), this::changed);
-		this.monitor = new JobMonitor(this.calls, this.loop, this.runs, settings.application());
-		this.worker = new Worker(this.calls, this.loop, lease, this.registrar, this.runs,
-				new Host(self, settings.maxDelay(), this.monitor));
+		this.monitor = new JobMonitor(this.calls, this.loop, this.runs, settings.application(), settings.maxDelay());
+		this.worker = new Worker(this.calls, this.loop, lease, this.registrar, this.runs, self, this.monitor);
 	}
 
 	public Settings settings() {
@@ -82,6 +80,13 @@ public final class TaskEngine {
 		});
 	}
 
+	/**
+	 * Starts a task that this instance has stored, if it has a handler and a free slot.
+	 */
+	void stored(TaskKey task) {
+		this.loop.execute(() -> this.worker.stored(task));
+	}
+
 	/** Adds a handler, or replaces the handler with the same key. */
 	public void add(Handler handler) {
 		if (TaskKeys.isJob(handler.key())) {
@@ -99,14 +104,12 @@ public final class TaskEngine {
 		change(() -> this.registrar.remove(handler));
 	}
 
-	/** Changes the schedule and the repetition of an added job in the whole cluster. */
-	public void reschedule(Handler job) {
-		change(() -> this.registrar.reschedule(job, true));
-	}
-
-	/** Reschedules a job, and keeps the repetition that it has in the cluster. */
-	public void retime(Handler job) {
-		change(() -> this.registrar.reschedule(job, false));
+	/**
+	 * Changes the schedule of an added job in the whole cluster.
+	 * @param withRepetition whether to also replace the repetition that the job has
+	 */
+	public void reschedule(Handler job, boolean withRepetition) {
+		change(() -> this.registrar.reschedule(job, withRepetition));
 	}
 
 	/** Removes a job from the whole cluster, until it is rescheduled or added again. */
@@ -184,20 +187,6 @@ public final class TaskEngine {
 		Thread closing = Thread.currentThread();
 		change(() -> this.runs.abandon(closing));
 		return this.runs.all().isEmpty() ? CompletableFuture.completedFuture(true) : limited(runsEnded());
-	}
-
-	private record Host(Supplier<String> self, Duration maxDelay, JobMonitor monitor) implements Worker.Host {
-
-		@Override
-		public String instance() {
-			return this.self.get();
-		}
-
-		@Override
-		public void report(WorkResult result) {
-			this.monitor.report(result, this.maxDelay);
-		}
-
 	}
 
 	/**

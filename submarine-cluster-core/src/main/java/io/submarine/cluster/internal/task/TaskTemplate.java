@@ -1,22 +1,16 @@
 package io.submarine.cluster.internal.task;
 
-import java.lang.reflect.Type;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.ZoneId;
 import java.util.List;
-import java.util.Map;
-import java.util.Objects;
 import java.util.Optional;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Supplier;
 import java.util.regex.Pattern;
 
-import com.google.protobuf.ByteString;
 import io.micrometer.observation.ObservationRegistry;
-import io.submarine.cluster.internal.support.caller.ReactiveTransactions;
 import org.jspecify.annotations.Nullable;
 
 import io.submarine.cluster.NotAppliedException;
@@ -28,8 +22,6 @@ import io.submarine.cluster.internal.event.Outbox;
 import io.submarine.cluster.internal.protocol.Command;
 import io.submarine.cluster.internal.protocol.Operation;
 import io.submarine.cluster.internal.protocol.Query;
-import io.submarine.cluster.internal.protocol.RequestLimits;
-import io.submarine.cluster.internal.protocol.StoredTask;
 import io.submarine.cluster.internal.protocol.TaskEdit;
 import io.submarine.cluster.internal.protocol.TaskEdit.Action;
 import io.submarine.cluster.internal.protocol.TaskKey;
@@ -39,6 +31,7 @@ import io.submarine.cluster.internal.protocol.TaskReply;
 import io.submarine.cluster.internal.protocol.TaskSelection;
 import io.submarine.cluster.internal.protocol.TaskView;
 import io.submarine.cluster.internal.support.caller.CallingThread;
+import io.submarine.cluster.internal.support.caller.ReactiveTransactions;
 import io.submarine.cluster.job.JobSchedule;
 import io.submarine.cluster.metadata.MetadataSerializer;
 import io.submarine.cluster.task.ClusterTasks;
@@ -81,7 +74,8 @@ public final class TaskTemplate implements ClusterTasks {
 		this(engine, new TaskData(serializer), new ObservedClient(engine.calls.client(), observations), outbox);
 	}
 
-	private TaskTemplate(TaskEngine engine, TaskData data, ObservedClient observed, @Nullable Supplier<@Nullable Outbox> outbox) {
+	private TaskTemplate(TaskEngine engine, TaskData data, ObservedClient observed,
+			@Nullable Supplier<@Nullable Outbox> outbox) {
 		this.engine = engine;
 		this.calls = engine.calls;
 		this.data = data;
@@ -164,14 +158,10 @@ public final class TaskTemplate implements ClusterTasks {
 		return edit.setData(this.data.write(edit.getKey().getType(), task)).build();
 	}
 
-	
-
 	/** Calls the handler of a run in an observation. */
 	public void observe(Run run, Runnable handler) {
 		this.observed.run(run.task(), handler);
 	}
-
-	
 
 	private TaskEdit.Builder edit(Action action, String type, String id) {
 		return TaskEdit.newBuilder().setAction(action).setKey(TaskKeys.of(qualify(type), check("ID", id)));
@@ -209,7 +199,8 @@ public final class TaskTemplate implements ClusterTasks {
 					+ "Create that table, or make the call in a @TransactionalEventListener method.");
 		}
 		else if (this.outbox != null && !CallingThread.isInTransaction() && ReactiveTransactions.mayIncludeCaller()) {
-			throw invalid("The change of " + TaskKeys.describe(edit.getKey()) + " was not stored because " + ReactiveTransactions.REFUSAL);
+			throw invalid("The change of " + TaskKeys.describe(edit.getKey()) + " was not stored because "
+					+ ReactiveTransactions.REFUSAL);
 		}
 		else {
 			send(edit);
@@ -245,6 +236,9 @@ public final class TaskTemplate implements ClusterTasks {
 		String what = "The change of " + TaskKeys.describe(edit.getKey());
 		Command command = Command.newBuilder().setTaskEdit(edit).build();
 		ReplyReader.ofWrite(what, this.observed.write(what, command, this.calls.timeout()), (reply) -> reply).await();
+		if (edit.getDelayMillis() == 0) {
+			this.engine.stored(edit.getKey());
+		}
 	}
 
 	/**
@@ -320,7 +314,5 @@ public final class TaskTemplate implements ClusterTasks {
 	public CompletableFuture<TaskReply> types() {
 		return this.calls.query("count tasks", TaskQuery.newBuilder().setTypes(true), Query.Consistency.LOCAL);
 	}
-
-	
 
 }

@@ -10,6 +10,7 @@ import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
+import java.util.function.Supplier;
 import java.util.random.RandomGenerator;
 
 import org.jspecify.annotations.Nullable;
@@ -60,7 +61,9 @@ final class Worker {
 
 	private final Runs runs;
 
-	private final Host host;
+	private final Supplier<String> memberId;
+
+	private final JobMonitor monitor;
 
 	private final Signals signals;
 
@@ -85,17 +88,24 @@ final class Worker {
 	/** Whether something has happened since the last request was sent. */
 	private boolean stale;
 
+	/**
+	 * Whether this worker knows of a task before its rivals, and need not wait for them.
+	 */
+	private boolean first;
+
 	private long pauseMillis = FIRST_PAUSE_MILLIS;
 
 	private Loop.Task timer = Loop.Task.DROPPED;
 
-	Worker(TaskCalls calls, Loop loop, WorkerLease lease, Registrar registrar, Runs runs, Host host) {
+	Worker(TaskCalls calls, Loop loop, WorkerLease lease, Registrar registrar, Runs runs, Supplier<String> memberId,
+			JobMonitor monitor) {
 		this.calls = calls;
 		this.loop = loop;
 		this.lease = lease;
 		this.registrar = registrar;
 		this.runs = runs;
-		this.host = host;
+		this.memberId = memberId;
+		this.monitor = monitor;
 		this.signals = new Signals(calls, loop, this::wake);
 		this.random = calls.client().scheduler().newRandom();
 	}
@@ -113,8 +123,17 @@ final class Worker {
 	void wake() {
 		this.pauseMillis = FIRST_PAUSE_MILLIS;
 		this.stale = true;
-		if (!this.busy) {
-			step();
+		step();
+	}
+
+	/**
+	 * Looks for a task that this instance has just stored. The cluster may suppress the
+	 * signal for that task, and no rival has seen it yet.
+	 */
+	void stored(TaskKey task) {
+		if (this.registrar.handler(task) != null) {
+			this.first = true;
+			wake();
 		}
 	}
 
@@ -132,15 +151,14 @@ final class Worker {
 		}
 		completeDrains();
 		if (watching && this.lease.current() != null) {
-			look(false);
+			look(this.first);
 		}
 	}
 
 	private void completeDrains() {
 		if (this.runs.all().isEmpty()) {
-			List<CompletableFuture<Void>> done = List.copyOf(this.drains);
+			this.drains.forEach((drain) -> drain.complete(null));
 			this.drains.clear();
-			done.forEach((drain) -> drain.complete(null));
 		}
 	}
 
@@ -181,7 +199,7 @@ final class Worker {
 		LeaseKeeper keeper = this.lease.current();
 		List<TaskResult> results = this.runs.results().stream().limit(MAX_RESULTS).toList();
 		List<Long> announced = List.copyOf(this.shuttingDown);
-		Work.Builder work = describe(keeper).setInstance(this.host.instance())
+		Work.Builder work = describe(keeper).setInstance(this.memberId.get())
 			.addAllResults(results)
 			.addAllPlans(plans)
 			.addAllShuttingDown(announced);
@@ -192,7 +210,7 @@ final class Worker {
 			result.getClaimedList()
 				.forEach((task) -> this.runs.start(task, this.registrar.handler(task.getKey()),
 						Objects.requireNonNull(keeper)));
-			this.host.report(result);
+			this.monitor.report(result);
 			if (this.runs.results().isEmpty()) {
 				completeDrains();
 			}
@@ -212,6 +230,7 @@ final class Worker {
 	private <T> void request(CompletableFuture<T> response, Consumer<T> then) {
 		this.busy = true;
 		this.stale = false;
+		this.first = false;
 		var unused = response.whenComplete((reply, failure) -> this.loop.execute(() -> {
 			this.busy = false;
 			if (failure == null) {
@@ -273,8 +292,8 @@ final class Worker {
 			long able = TimeUnit.NANOSECONDS
 				.toMillis(this.calls.nanoTime() - this.registrar.ableSinceNanos(offer.getKey()));
 			try {
-				plans.add(
-						new Planner(offer.getSchedule()).plan(offer, now, now - able, this.host.maxDelay().toMillis()));
+				plans.add(new Planner(offer.getSchedule()).plan(offer, now, now - able,
+						this.monitor.maxDelay.toMillis()));
 			}
 			catch (DateTimeException | IllegalArgumentException ex) {
 				this.unplannable.add(offer.getKey());
@@ -286,17 +305,6 @@ final class Worker {
 			}
 		}
 		return plans;
-	}
-
-	interface Host {
-
-		/** Returns the member ID of this instance. */
-		String instance();
-
-		Duration maxDelay();
-
-		void report(WorkResult result);
-
 	}
 
 }

@@ -21,7 +21,6 @@ import io.submarine.cluster.internal.protocol.TopicItem;
 import io.submarine.cluster.internal.protocol.TopicLog;
 import io.submarine.cluster.internal.protocol.TopicLoss;
 import io.submarine.cluster.internal.support.caller.AfterCommit;
-import io.submarine.cluster.internal.support.caller.CallSiteWarning;
 import io.submarine.cluster.internal.support.caller.CallingThread;
 import io.submarine.cluster.internal.support.caller.ReactiveTransactions;
 import io.submarine.cluster.internal.support.concurrent.Callbacks;
@@ -64,8 +63,6 @@ public final class Topics implements ClusterTopics, TopicTransport.Observer {
 	private final Executor executor;
 
 	private final TopicReceiver receiver;
-
-	
 
 	private final CompletableFuture<@Nullable Void> firstUse = new CompletableFuture<>();
 
@@ -143,7 +140,9 @@ public final class Topics implements ClusterTopics, TopicTransport.Observer {
 		}
 		if (ReactiveTransactions.mayIncludeCaller()) {
 			throw new NotAppliedException(Reason.INVALID_REQUEST,
-					"The message for topic '%s' was not published because %s".formatted(topic, ReactiveTransactions.REFUSAL), null);
+					"The message for topic '%s' was not published because %s".formatted(topic,
+							ReactiveTransactions.REFUSAL),
+					null);
 		}
 		append(topic, "", type, payload, true);
 	}
@@ -320,7 +319,7 @@ public final class Topics implements ClusterTopics, TopicTransport.Observer {
 	private <T> TopicSubscription open(String topic, Function<TopicItem, T> decoder, Consumer<T> onMessage,
 			Consumer<List<String>> onGap, Executor executor) {
 		QueuedSubscription subscription = new QueuedSubscription(topic, now(), this.bufferBytes, executor,
-				new Delivery<>(topic, decoder, onMessage, onGap));
+				new Delivery<>(this, topic, decoder, onMessage, onGap, new LogLimiter()));
 		this.receiver.add(subscription);
 		synchronized (this.log) {
 			activate();
@@ -430,35 +429,19 @@ public final class Topics implements ClusterTopics, TopicTransport.Observer {
 	}
 
 	/** Calls the listener of one subscription. Calls never overlap. */
-	private final class Delivery<T> implements Consumer<TopicItem> {
-
-		private final String topic;
-
-		private final Function<TopicItem, T> decoder;
-
-		private final Consumer<T> onMessage;
-
-		private final Consumer<List<String>> onGap;
-
-		private final LogLimiter failureMessage = new LogLimiter();
-
-		Delivery(String topic, Function<TopicItem, T> decoder, Consumer<T> onMessage, Consumer<List<String>> onGap) {
-			this.topic = topic;
-			this.decoder = decoder;
-			this.onMessage = onMessage;
-			this.onGap = onGap;
-		}
+	private record Delivery<T>(Topics topics, String topic, Function<TopicItem, T> decoder, Consumer<T> onMessage,
+			Consumer<List<String>> onGap, LogLimiter failureMessage) implements Consumer<TopicItem> {
 
 		@Override
 		public void accept(TopicItem item) {
 			try {
 				T message = TopicLog.isMarker(item) ? null : decode(item);
 				if (message != null) {
-					Topics.this.delivered.increment();
+					this.topics.delivered.increment();
 					this.onMessage.accept(message);
 				}
 				else {
-					Topics.this.gaps.increment();
+					this.topics.gaps.increment();
 					this.onGap.accept(TopicLog.losses(item).stream().map(TopicLoss::getPrefix).toList());
 				}
 			}
@@ -478,8 +461,8 @@ public final class Topics implements ClusterTopics, TopicTransport.Observer {
 		}
 
 		private void failed(String what, Exception failure) {
-			Topics.this.failures.increment();
-			if (this.failureMessage.atMostEvery(ERROR_INTERVAL, now())) {
+			this.topics.failures.increment();
+			if (this.failureMessage.atMostEvery(ERROR_INTERVAL, this.topics.now())) {
 				logger.error("A listener of topic '{}' {}. Further failures of this listener are only counted during "
 						+ "the next minute.", this.topic, what, failure);
 			}

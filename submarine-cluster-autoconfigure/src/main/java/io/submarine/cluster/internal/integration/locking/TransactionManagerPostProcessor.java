@@ -26,7 +26,8 @@ import org.springframework.transaction.TransactionExecutionListener;
  * not be enough, because Spring Boot applies those only to the transaction managers that
  * it auto-configures.
  */
-record TransactionManagerPostProcessor(BeanFactory beans) implements BeanPostProcessor, SmartInitializingSingleton, DisposableBean {
+record TransactionManagerPostProcessor(
+		BeanFactory beans) implements BeanPostProcessor, SmartInitializingSingleton, DisposableBean {
 
 	private static final Logger logger = Loggers.get(ClusterLocks.class);
 

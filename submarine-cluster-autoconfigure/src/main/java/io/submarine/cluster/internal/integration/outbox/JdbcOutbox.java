@@ -10,6 +10,7 @@ import java.util.concurrent.atomic.AtomicBoolean;
 
 import javax.sql.DataSource;
 
+import io.micrometer.observation.transport.Kind;
 import io.submarine.cluster.ClusterException;
 import io.submarine.cluster.internal.event.ClusterEventTemplate;
 import io.submarine.cluster.internal.event.Outbox;
@@ -266,7 +267,7 @@ final class JdbcOutbox implements Outbox {
 
 		@Override
 		public boolean committed(boolean mayBlock) {
-			if (mayBlock && this.kind.isAwaited()) {
+			if (mayBlock && this.kind != Kind.EVICTION) {
 				return this.outbox.relayAfterCommit(this.table, this.connection, this.kind);
 			}
 			this.outbox.wake();

@@ -5,9 +5,9 @@ import java.time.Instant;
 import java.time.ZoneId;
 import java.util.Collections;
 import java.util.LinkedHashMap;
-import java.util.LinkedHashSet;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.Future;
@@ -194,7 +194,7 @@ final class RegisteredJobs implements ClusterScheduler, ApplicationListener<Appl
 		}
 		if (event instanceof ContextRefreshedEvent || event instanceof ContextStartedEvent) {
 			this.running = true;
-			Set<String> names = names();
+			Set<String> names = schedules().keySet();
 			if (!names.isEmpty()) {
 				// A job can be registered before the bean with the same job name is
 				// created.
@@ -207,16 +207,11 @@ final class RegisteredJobs implements ClusterScheduler, ApplicationListener<Appl
 		}
 	}
 
-	private synchronized Set<String> names() {
-		return new LinkedHashSet<>(this.registrations.keySet());
-	}
-
 	private void activate(Set<String> names) {
 		if (!this.running) {
 			return;
 		}
 		Runner current = runner(names.iterator().next());
-		current.prepare();
 		synchronized (this) {
 			for (String name : names) {
 				Registration registration = this.registrations.get(name);
@@ -238,29 +233,29 @@ final class RegisteredJobs implements ClusterScheduler, ApplicationListener<Appl
 				return this.runner;
 			}
 		}
-		ScheduledJobs annotated = annotated();
-		Services services = annotated.services();
-		TaskScheduler target = Objects.requireNonNullElse(annotated.taskScheduler(), this.defaultScheduler);
-		Runner created = (services == null) ? new LocalRunner(annotated.fallback("'" + example + "'"))
-				: new ClusterRunner(services, new JobFactory(target), annotated.zoneOf(target),
-						this.context.getBeanProvider(ObservationRegistry.class)
-							.getIfUnique(() -> ObservationRegistry.NOOP));
+		Runner created = newRunner(annotated(), example);
 		synchronized (this) {
 			this.runner = Objects.requireNonNullElse(this.runner, created);
 			return this.runner;
 		}
 	}
 
+	private Runner newRunner(ScheduledJobs annotated, String example) {
+		Services services = annotated.services();
+		if (services == null) {
+			return new LocalRunner(annotated.fallback("'" + example + "'"));
+		}
+		TaskScheduler target = Objects.requireNonNullElse(annotated.taskScheduler(), this.defaultScheduler);
+		JobFactory factory = new JobFactory(target);
+		factory.keepJvmAlive();
+		return new ClusterRunner(services, factory, annotated.zoneOf(target),
+				this.context.getBeanProvider(ObservationRegistry.class).getIfUnique(() -> ObservationRegistry.NOOP));
+	}
+
 	@Override
 	public void destroy() {
 		deactivate();
 		this.defaultScheduler.destroy();
-	}
-
-	private static CronTrigger trigger(JobSchedule schedule) {
-		String cron = Objects.requireNonNull(schedule.cron());
-		ZoneId zone = schedule.zone();
-		return (zone != null) ? new CronTrigger(cron, zone) : new CronTrigger(cron);
 	}
 
 	private static final class Registration {
@@ -289,10 +284,6 @@ final class RegisteredJobs implements ClusterScheduler, ApplicationListener<Appl
 			return this.onStop != null;
 		}
 
-		boolean isDisabled() {
-			return Scheduled.CRON_DISABLED.equals(this.schedule.cron());
-		}
-
 		void stop() {
 			if (this.onStop != null) {
 				this.onStop.run();
@@ -311,13 +302,6 @@ final class RegisteredJobs implements ClusterScheduler, ApplicationListener<Appl
 				registration.stop();
 				start(registration);
 			}
-		}
-
-		/**
-		 * Is called before {@link #start} and without the monitor, so it may look up
-		 * beans.
-		 */
-		default void prepare() {
 		}
 
 		default void removed(Registration registration) {
@@ -343,17 +327,7 @@ final class RegisteredJobs implements ClusterScheduler, ApplicationListener<Appl
 		/** Another instance may have changed the job, which only the engine can tell. */
 		@Override
 		public void reschedule(Registration registration, boolean changed, boolean withRepetition) {
-			if (withRepetition) {
-				this.services.engine().reschedule(handler(registration));
-			}
-			else {
-				this.services.engine().retime(handler(registration));
-			}
-		}
-
-		@Override
-		public void prepare() {
-			this.factory.keepJvmAlive();
+			this.services.engine().reschedule(handler(registration), withRepetition);
 		}
 
 		@Override
@@ -398,13 +372,9 @@ final class RegisteredJobs implements ClusterScheduler, ApplicationListener<Appl
 
 		@Override
 		public void start(Registration registration) {
-			Future<?> future = (this.scheduler == null || registration.isDisabled()) ? null
-					: schedule(this.scheduler, registration.schedule, registration.task);
-			registration.onStop = () -> {
-				if (future != null) {
-					future.cancel(false);
-				}
-			};
+			Future<?> future = (this.scheduler != null)
+					? schedule(this.scheduler, registration.schedule, registration.task) : null;
+			registration.onStop = () -> Optional.ofNullable(future).ifPresent((scheduled) -> scheduled.cancel(false));
 		}
 
 		private static @Nullable Future<?> schedule(TaskScheduler scheduler, JobSchedule schedule, Runnable task) {
@@ -414,8 +384,13 @@ final class RegisteredJobs implements ClusterScheduler, ApplicationListener<Appl
 			if (rate != null) {
 				return scheduler.scheduleAtFixedRate(task, start, rate);
 			}
-			return (delay != null) ? scheduler.scheduleWithFixedDelay(task, start, delay)
-					: scheduler.schedule(task, trigger(schedule));
+			if (delay != null) {
+				return scheduler.scheduleWithFixedDelay(task, start, delay);
+			}
+			String cron = Objects.requireNonNull(schedule.cron());
+			ZoneId zone = schedule.zone();
+			return cron.equals(Scheduled.CRON_DISABLED) ? null
+					: scheduler.schedule(task, (zone != null) ? new CronTrigger(cron, zone) : new CronTrigger(cron));
 		}
 
 	}

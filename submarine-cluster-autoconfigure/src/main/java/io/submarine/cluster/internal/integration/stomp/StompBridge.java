@@ -8,6 +8,7 @@ import java.util.regex.Pattern;
 
 import com.google.protobuf.ByteString;
 import com.google.protobuf.InvalidProtocolBufferException;
+import com.google.protobuf.UnsafeByteOperations;
 import io.submarine.cluster.NotAppliedException;
 import io.submarine.cluster.internal.protocol.StompHeader;
 import io.submarine.cluster.internal.protocol.StompMessage;
@@ -119,7 +120,7 @@ final class StompBridge implements AutoCloseable {
 		}
 		StompMessage.Builder forwarded = StompMessage.newBuilder()
 			.setDestination(destination)
-			.setPayload(ByteString.copyFrom(payload))
+			.setPayload(UnsafeByteOperations.unsafeWrap(payload))
 			.setContentType(Objects.toString(message.getHeaders().get(MessageHeaders.CONTENT_TYPE), ""))
 			.setSessionId(Objects.toString(session, ""));
 		SimpMessageHeaderAccessor.wrap(message)

@@ -93,7 +93,7 @@ final class StompBridgeAutoConfiguration {
 
 	@Bean("submarine.stompConnections")
 	StompConnections stompConnections() {
-		return new StompConnections(Scheduler.SYSTEM);
+		return new StompConnections();
 	}
 
 	@Bean("submarine.stompSessionIds")

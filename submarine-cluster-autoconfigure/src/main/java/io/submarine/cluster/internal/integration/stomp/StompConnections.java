@@ -6,11 +6,10 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
-import java.util.concurrent.Executor;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Predicate;
 
-import io.submarine.cluster.internal.support.concurrent.Scheduler;
+import io.submarine.cluster.internal.support.concurrent.Loop;
 
 import org.springframework.context.ApplicationListener;
 import org.springframework.messaging.MessageChannel;
@@ -32,16 +31,6 @@ final class StompConnections implements ApplicationListener<AbstractSubProtocolE
 	private static final Duration CLOSE_PERIOD = Duration.ofSeconds(5);
 
 	private final Map<String, Connection> sessions = new ConcurrentHashMap<>();
-
-	private final Scheduler scheduler;
-
-	/** Has a thread only while connections are being closed. */
-	private final Executor executor;
-
-	StompConnections(Scheduler scheduler) {
-		this.scheduler = scheduler;
-		this.executor = scheduler.newPool("cluster-stomp", 1);
-	}
 
 	@Override
 	public void onApplicationEvent(AbstractSubProtocolEvent event) {
@@ -89,13 +78,13 @@ final class StompConnections implements ApplicationListener<AbstractSubProtocolE
 		return found;
 	}
 
-	void close(List<String> affected, MessageChannel outbound) {
+	void close(List<String> affected, MessageChannel outbound, Loop loop) {
 		for (int i = 0; i < affected.size(); i++) {
 			String session = affected.get(i);
 			Connection connection = this.sessions.get(session);
 			if (connection != null && connection.closing.compareAndSet(false, true)) {
-				this.scheduler.schedule(() -> close(session, connection, outbound),
-						CLOSE_PERIOD.multipliedBy(i).dividedBy(affected.size()), this.executor);
+				loop.schedule(() -> close(session, connection, outbound),
+						CLOSE_PERIOD.multipliedBy(i).dividedBy(affected.size()));
 			}
 		}
 	}

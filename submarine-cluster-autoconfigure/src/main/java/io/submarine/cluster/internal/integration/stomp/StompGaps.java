@@ -8,13 +8,13 @@ import java.util.Map;
 import java.util.NavigableSet;
 import java.util.Objects;
 import java.util.TreeSet;
-import java.util.concurrent.Executor;
 import java.util.regex.Pattern;
 
 import io.submarine.cluster.internal.protocol.LostNames;
 import io.submarine.cluster.internal.protocol.TopicLoss;
 import io.submarine.cluster.internal.support.RateLimitedLog;
 import io.submarine.cluster.internal.support.concurrent.Loggers;
+import io.submarine.cluster.internal.support.concurrent.Loop;
 import io.submarine.cluster.internal.support.concurrent.Scheduler;
 import org.jspecify.annotations.Nullable;
 
@@ -30,6 +30,8 @@ import org.springframework.messaging.simp.user.UserDestinationResolver;
 import org.springframework.util.AntPathMatcher;
 import org.springframework.util.PathMatcher;
 import org.springframework.util.StringUtils;
+
+import com.google.errorprone.annotations.concurrent.GuardedBy;
 
 /**
  * Finds the connections that have subscribed to the destination of a lost message.
@@ -58,10 +60,10 @@ final class StompGaps {
 
 	private final boolean close;
 
-	private final Scheduler scheduler;
+	/** Has a thread only after a gap. */
+	private final Loop loop;
 
-	private final Executor executor;
-
+	@GuardedBy("this")
 	private @Nullable LostNames pending;
 
 	StompGaps(SimpleBrokerMessageHandler broker, UserDestinationResolver users, StompConnections connections,
@@ -70,8 +72,7 @@ final class StompGaps {
 		this.users = users;
 		this.connections = connections;
 		this.close = close;
-		this.scheduler = scheduler;
-		this.executor = scheduler.newPool("cluster-stomp", 1);
+		this.loop = scheduler.newLoop("the STOMP gaps", scheduler.newPool("cluster-stomp", 1));
 	}
 
 	/** Records a SUBSCRIBE or UNSUBSCRIBE frame, and ignores other messages. */
@@ -114,7 +115,7 @@ final class StompGaps {
 	synchronized void onGap(List<String> prefixes) {
 		if (this.pending == null) {
 			this.pending = new LostNames();
-			this.scheduler.schedule(this::search, SEARCH_DELAY, this.executor);
+			this.loop.schedule(this::search, SEARCH_DELAY);
 		}
 		for (String prefix : prefixes) {
 			this.pending.add(prefix, 0);
@@ -152,7 +153,7 @@ final class StompGaps {
 			.formatted(affected.size(),
 					this.close ? "will be closed, so that the browsers reconnect" : "are not notified"));
 		if (this.close) {
-			this.connections.close(affected, this.broker.getClientOutboundChannel());
+			this.connections.close(affected, this.broker.getClientOutboundChannel(), this.loop);
 		}
 	}
 

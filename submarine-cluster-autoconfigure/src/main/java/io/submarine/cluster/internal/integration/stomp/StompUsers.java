@@ -96,7 +96,7 @@ final class StompUsers implements ApplicationListener<AbstractSubProtocolEvent>,
 	private long lists;
 
 	@GuardedBy("this")
-	private long announcedUntil = 1;
+	private boolean wasEmpty;
 
 	StompUsers(Scheduler scheduler) {
 		this(scheduler, EXPIRY);
@@ -178,8 +178,8 @@ final class StompUsers implements ApplicationListener<AbstractSubProtocolEvent>,
 	}
 
 	private void publish(Topics topics, String topic, byte[] json, boolean empty) {
-		long list = nextList();
-		if (!isNeeded(list, empty)) {
+		long list = nextList(empty);
+		if (list == 0) {
 			return;
 		}
 		ByteString content = compress(json);
@@ -206,20 +206,15 @@ final class StompUsers implements ApplicationListener<AbstractSubProtocolEvent>,
 		}
 	}
 
-	private synchronized long nextList() {
-		return ++this.lists;
-	}
-
 	/**
-	 * Returns false for an empty list that follows an empty list, so that an instance
-	 * without users causes no traffic. The first list is always sent, because it prompts
-	 * the other instances to respond.
+	 * Returns the number of the next list, or 0 for an empty list that follows an empty
+	 * list, so that an instance without users causes no traffic. The first list is always
+	 * sent, because it prompts the other instances to respond.
 	 */
-	private synchronized boolean isNeeded(long list, boolean empty) {
-		if (!empty) {
-			this.announcedUntil = list + 1;
-		}
-		return list <= this.announcedUntil;
+	private synchronized long nextList(boolean empty) {
+		boolean needed = !(empty && this.wasEmpty);
+		this.wasEmpty = empty;
+		return needed ? ++this.lists : 0;
 	}
 
 	private static byte[] withoutUsers(byte[] json) {

@@ -11,6 +11,7 @@ import io.submarine.cluster.NotAppliedException;
 import io.submarine.cluster.OutcomeUnknownException;
 import io.submarine.cluster.event.ClusterEventPublisher;
 import io.submarine.cluster.event.ClusterEventType;
+import io.submarine.cluster.internal.support.caller.ReactiveTransactions;
 import io.submarine.cluster.lock.ClusterLock;
 import io.submarine.cluster.lock.ClusterLocked;
 import io.submarine.cluster.lock.ClusterLocks;
@@ -20,7 +21,6 @@ import io.submarine.cluster.testing.Instances;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.extension.RegisterExtension;
 import reactor.core.publisher.Flux;
 import reactor.core.publisher.Mono;
@@ -28,8 +28,6 @@ import reactor.core.publisher.Sinks;
 import reactor.core.scheduler.Schedulers;
 import reactor.util.context.ContextView;
 
-import org.springframework.boot.test.system.CapturedOutput;
-import org.springframework.boot.test.system.OutputCaptureExtension;
 import org.springframework.context.ConfigurableApplicationContext;
 import org.springframework.context.annotation.Import;
 import org.springframework.transaction.TransactionDefinition;
@@ -44,7 +42,6 @@ import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
 import static org.awaitility.Awaitility.await;
 
 @Tag("server")
-
 class ReactiveLockTests {
 
 	private static final Duration LIMIT = Duration.ofSeconds(30);
@@ -149,10 +146,11 @@ class ReactiveLockTests {
 	}
 
 	@Test
-	void reactiveCodeCanPublishWithoutAReactiveTransactionManager() {
+	void reactiveCodeIsRestrictedOnlyWhileAReactiveTransactionManagerExists() {
+		Mono<Boolean> restricted = Mono.fromCallable(ReactiveTransactions::mayIncludeCaller);
+		assertThat(restricted.block(LIMIT)).isTrue();
 		this.context.close();
-		ClusterEventPublisher events = this.instances.start().getBean(ClusterEventPublisher.class);
-		assertThat(Mono.fromFuture(() -> events.publishAsync(new Ordered(1))).block(LIMIT).revision()).isPositive();
+		assertThat(restricted.block(LIMIT)).isFalse();
 	}
 
 	@Test

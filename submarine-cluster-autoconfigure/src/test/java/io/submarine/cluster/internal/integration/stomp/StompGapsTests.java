@@ -26,9 +26,9 @@ class StompGapsTests {
 
 	private final SimulatedTopics cluster = new SimulatedTopics(1, 64 << 10);
 
-	private final StompConnections connections = new StompConnections(this.cluster.time);
+	private final StompConnections connections = new StompConnections();
 
-	private final SimpleBrokerMessageHandler sender = start(new StompConnections(this.cluster.time));
+	private final SimpleBrokerMessageHandler sender = start(new StompConnections());
 
 	private final SimpleBrokerMessageHandler receiver = start(this.connections);
 

@@ -46,8 +46,8 @@ public final class ReactiveTransactions {
 	}
 
 	/**
-	 * Returns whether the calling code could be part of a reactive transaction. The result
-	 * does not depend on whether a transaction is open, because a call outside a
+	 * Returns whether the calling code could be part of a reactive transaction. The
+	 * result does not depend on whether a transaction is open, because a call outside a
 	 * transaction would then be refused only under load, and never in a test.
 	 */
 	public static boolean mayIncludeCaller() {
