@@ -9,6 +9,7 @@ import java.util.random.RandomGenerator;
 import java.util.stream.Stream;
 
 import io.submarine.cluster.internal.protocol.Entry;
+import io.submarine.cluster.internal.protocol.FormatLevel;
 import io.submarine.cluster.internal.protocol.Keys;
 import io.submarine.cluster.internal.state.ClusterState;
 import io.submarine.cluster.internal.support.concurrent.Loop;
@@ -62,7 +63,9 @@ final class Simulation {
 		this.loop = this.time.newLoop("faults");
 		this.random = this.time.newRandom();
 		this.history = new History(this.time);
-		this.cluster = new SimulatedCluster(this.time, this.history);
+		// At the newest level, a free lock is granted without a read.
+		int formatLevel = (seed % 5 == 0) ? FormatLevel.NEWEST : 0;
+		this.cluster = new SimulatedCluster(this.time, formatLevel, this.history);
 		this.positions = positions;
 	}
 
