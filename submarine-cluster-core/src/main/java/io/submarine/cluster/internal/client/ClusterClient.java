@@ -266,9 +266,7 @@ public interface ClusterClient extends AutoCloseable {
 	 * @param receiver receives the requested chunks
 	 * @return a handle for requesting chunks
 	 */
-	default StreamCall feedOfKey(FeedRequest request, StreamReceiver<FeedChunk> receiver) {
-		return feed(request, receiver);
-	}
+	StreamCall feedOfKey(FeedRequest request, StreamReceiver<FeedChunk> receiver);
 
 	/**
 	 * Registers a task to run when the application starts this client explicitly. The
@@ -298,9 +296,7 @@ public interface ClusterClient extends AutoCloseable {
 	 * Returns the encoder for tasks that are enqueued as part of a transaction.
 	 * @return the encoder, which takes a task of the public API
 	 */
-	default Function<Object, TaskEdit> taskEncoder() {
-		throw new IllegalStateException("This cluster client does not support tasks");
-	}
+	Function<Object, TaskEdit> taskEncoder();
 
 	/**
 	 * Returns the server that runs in this process, whose state can be read directly.

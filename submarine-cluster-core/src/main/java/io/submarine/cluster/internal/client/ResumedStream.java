@@ -68,10 +68,8 @@ abstract class ResumedStream<T> implements StreamCall {
 	/**
 	 * Advances the current position past a received part. Called with this object's
 	 * monitor held.
-	 * @return the part to deliver to the receiver, which may be a filtered copy
 	 */
-	T advance(T part) {
-		return part;
+	void advance(T part) {
 	}
 
 	/**
@@ -204,7 +202,6 @@ abstract class ResumedStream<T> implements StreamCall {
 		@Override
 		public void onNext(T part) {
 			ResumedStream<T> stream = ResumedStream.this;
-			T next;
 			synchronized (stream) {
 				if (stream.current != this) {
 					return;
@@ -212,10 +209,10 @@ abstract class ResumedStream<T> implements StreamCall {
 				stream.demand--;
 				stream.failures = 0;
 				stream.delivering = true;
-				next = advance(part);
+				advance(part);
 			}
 			try {
-				stream.receiver.onNext(next);
+				stream.receiver.onNext(part);
 			}
 			finally {
 				Runnable report;

@@ -10,7 +10,6 @@ import java.util.function.LongPredicate;
 
 import io.submarine.cluster.internal.protocol.ClusterService;
 import io.submarine.cluster.internal.protocol.FeedChunk;
-import io.submarine.cluster.internal.protocol.FeedItem;
 import io.submarine.cluster.internal.protocol.FeedRequest;
 import io.submarine.cluster.internal.protocol.LinkException;
 import io.submarine.cluster.internal.protocol.ScanPage;
@@ -199,7 +198,8 @@ final class Streams {
 	 * A change feed stream. After a switch of servers, the new stream starts just after
 	 * the last {@code read_to} revision of the previous stream. If the feed was opened at
 	 * the current revision instead of an explicit one, the first chunk determines its
-	 * position.
+	 * position. A lagging server may repeat items, which {@link FeedGroup} passes to no
+	 * reader.
 	 */
 	private static final class Feed extends ResumedStream<FeedChunk> {
 
@@ -215,21 +215,12 @@ final class Streams {
 			return server.feed(this.request.toBuilder().setDataSet(dataSet).build(), to);
 		}
 
-		/**
-		 * Advances the position and filters out items that have already been delivered. A
-		 * lagging server may send such items again.
-		 */
 		@Override
-		FeedChunk advance(FeedChunk chunk) {
+		void advance(FeedChunk chunk) {
 			long next = chunk.getGap().getReplaced() ? 1 : this.request.getFromRevision();
 			FeedRequest.Builder position = this.request.toBuilder()
 				.setFromRevision(Math.max(next, chunk.getReadTo() + 1));
 			this.request = ((chunk.getHistory() != 0) ? position.setFromHistory(chunk.getHistory()) : position).build();
-			if (chunk.getItemsCount() == 0 || chunk.getItems(0).getRevision() >= next) {
-				return chunk;
-			}
-			List<FeedItem> unseen = chunk.getItemsList().stream().filter((item) -> item.getRevision() >= next).toList();
-			return chunk.toBuilder().clearItems().addAllItems(unseen).build();
 		}
 
 	}
@@ -259,9 +250,8 @@ final class Streams {
 		}
 
 		@Override
-		ScanPage advance(ScanPage page) {
+		void advance(ScanPage page) {
 			this.begun = true;
-			return page;
 		}
 
 		@Override

@@ -56,16 +56,11 @@ final class LockedWork<T extends @Nullable Object> {
 			await();
 			return this.result;
 		}
-		this.callbacks.execute(() -> {
-			try {
-				this.lockCalls.client.startIfNew();
-				startup.await(false);
-				await();
-			}
-			catch (Throwable ex) {
-				this.result.completeExceptionally(ex);
-			}
-		});
+		this.callbacks.execute(() -> Callbacks.guard(() -> {
+			this.lockCalls.client.startIfNew();
+			startup.await(false);
+			await();
+		}, this.result::completeExceptionally));
 		return this.result;
 	}
 

@@ -15,6 +15,7 @@ import java.util.concurrent.Executors;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
+import java.util.function.Function;
 import java.util.function.Supplier;
 
 import io.submarine.cluster.ClusterException;
@@ -45,6 +46,7 @@ import io.submarine.cluster.internal.protocol.ScanPage;
 import io.submarine.cluster.internal.protocol.ScanRequest;
 import io.submarine.cluster.internal.protocol.StreamCall;
 import io.submarine.cluster.internal.protocol.StreamReceiver;
+import io.submarine.cluster.internal.protocol.TaskEdit;
 import io.submarine.cluster.internal.state.ClusterState;
 import io.submarine.cluster.internal.state.ClusterStateMachine;
 import io.submarine.cluster.internal.state.DefaultLimits;
@@ -378,6 +380,16 @@ public final class StateMachineClient implements ClusterClient {
 		StateFeed feed = new StateFeed(this::state, request, receiver, this.engine);
 		this.feeds.add(feed);
 		return feed;
+	}
+
+	@Override
+	public StreamCall feedOfKey(FeedRequest request, StreamReceiver<FeedChunk> receiver) {
+		return feed(request, receiver);
+	}
+
+	@Override
+	public Function<Object, TaskEdit> taskEncoder() {
+		throw new IllegalStateException("This cluster client does not support tasks");
 	}
 
 	/** Makes this a client that the application has not started yet. */

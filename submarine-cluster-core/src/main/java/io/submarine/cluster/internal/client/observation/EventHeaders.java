@@ -1,14 +1,12 @@
 package io.submarine.cluster.internal.client.observation;
 
 import java.util.Map;
-import java.util.stream.Stream;
 
 import io.submarine.cluster.internal.protocol.Command;
 import io.submarine.cluster.internal.protocol.Event;
 import io.submarine.cluster.internal.protocol.Header;
 import io.submarine.cluster.internal.protocol.Operation;
 import io.submarine.cluster.internal.protocol.TaskEdit;
-import io.submarine.cluster.internal.protocol.Transaction;
 
 /**
  * Adds headers, such as the trace context, to all events that a command publishes, and to
@@ -32,10 +30,7 @@ final class EventHeaders {
 		if (command.hasTaskEdit()) {
 			return command.toBuilder().setTaskEdit(add(command.getTaskEdit(), headers)).build();
 		}
-		Transaction transaction = command.getTransaction();
-		boolean carriers = Stream.concat(transaction.getSuccessList().stream(), transaction.getFailureList().stream())
-			.anyMatch((operation) -> operation.hasPublish() || operation.hasTaskEdit());
-		if (!carriers) {
+		if (!command.hasTransaction()) {
 			return command;
 		}
 		Command.Builder changed = command.toBuilder();
