@@ -127,7 +127,7 @@ final class SharedBuckets {
 	}
 
 	private void runRound(String hash) {
-		List<Call<?>> calls = unfinished(hash);
+		List<Call<?>> calls = unfinished(hash, 0);
 		if (calls.isEmpty()) {
 			return;
 		}
@@ -140,8 +140,12 @@ final class SharedBuckets {
 			.thenCompose((same) -> this.entries.lookUp(WHAT, key, this.timeout))
 			.thenCompose((found) -> update(key, found, calls))
 			.whenComplete(Callbacks.logged((applied, failure) -> {
-				calls.forEach((call) -> call.endRound(Boolean.TRUE.equals(applied), failure));
-				if (!unfinished(hash).isEmpty()) {
+				// Look for waiting calls before any caller continues. Otherwise, the next
+				// call of a single caller would wait for the pause.
+				boolean conflict = Boolean.FALSE.equals(applied);
+				boolean busy = !unfinished(hash, conflict ? 0 : calls.size()).isEmpty();
+				calls.forEach((call) -> call.endRound(!conflict, failure));
+				if (busy) {
 					this.entries.scheduler().schedule(() -> runRound(hash), pause(begin), this.entries.steps());
 				}
 			}));
@@ -150,9 +154,11 @@ final class SharedBuckets {
 	/**
 	 * Returns the unfinished calls for a key. If there are none, the key becomes idle,
 	 * and its next call starts a round.
+	 * @param served the number of oldest calls that need no further round
 	 */
-	private synchronized List<Call<?>> unfinished(String hash) {
+	private synchronized List<Call<?>> unfinished(String hash, int served) {
 		List<Call<?>> calls = Objects.requireNonNull(this.waiting.get(hash));
+		calls.subList(0, served).clear();
 		calls.removeIf((call) -> call.result.isDone());
 		if (calls.isEmpty()) {
 			this.waiting.remove(hash);

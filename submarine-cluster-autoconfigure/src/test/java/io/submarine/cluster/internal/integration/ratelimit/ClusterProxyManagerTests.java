@@ -81,6 +81,18 @@ class ClusterProxyManagerTests {
 	}
 
 	@Test
+	void consecutiveCallsOfOneCallerWaitOnlyForAReadAndAWrite() {
+		take(this.manager, "alice", limit(20), 1);
+		Duration before = this.scheduler.elapsed();
+		CompletableFuture<Boolean> last = CompletableFuture.completedFuture(true);
+		for (int i = 0; i < 10; i++) {
+			last = last.thenCompose((previous) -> consume(this.manager, 1, 20).get(0));
+		}
+		assertThat(allowed(List.of(last))).isOne();
+		assertThat(this.scheduler.elapsed().minus(before)).hasMillis(10 * 4);
+	}
+
+	@Test
 	void competingInstancesNeverExceedTheLimit() {
 		assertThat(allowed(Stream.of(this.manager, instance(1), instance(2))
 			.flatMap((instance) -> consume(instance, 100, 250).stream())
