@@ -11,6 +11,8 @@ server:
   port: 0
   tomcat.max-keep-alive-requests: -1
 management.endpoints.web.exposure.include: health, prometheus, cluster
+# This indicator would query the database, which the baseline does not have.
+management.health.db.enabled: false
 submarine.cluster:
   # The peers do not use TLS either.
   security.mode: none

@@ -40,6 +40,12 @@ public class ClusterHealthIndicator extends AbstractHealthIndicator {
 		this.parts = parts;
 	}
 
+	/** Collects the details only for a caller who may see them. */
+	@Override
+	public Health health(boolean includeDetails) {
+		return includeDetails ? health() : Health.status(status(this.parts.cluster().view().status())).build();
+	}
+
 	@Override
 	protected void doHealthCheck(Health.Builder builder) {
 		ClusterView view = this.parts.cluster().view();

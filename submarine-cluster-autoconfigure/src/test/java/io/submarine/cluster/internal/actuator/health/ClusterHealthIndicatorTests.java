@@ -43,6 +43,7 @@ class ClusterHealthIndicatorTests {
 			"STOPPED,DOWN" })
 	void statusOfTheClusterIsMappedToHealth(ClusterStatus status, String health) {
 		assertThat(health(status, null, null).getStatus()).isEqualTo(new Status(health));
+		assertThat(new ClusterHealthIndicator(this.parts).health(false)).isEqualTo(Health.status(health).build());
 	}
 
 	@Test
