@@ -12,6 +12,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.LongSupplier;
 import java.util.function.Supplier;
 
+import com.google.errorprone.annotations.concurrent.GuardedBy;
 import io.submarine.cluster.internal.support.concurrent.Loggers;
 import io.submarine.cluster.internal.support.file.RetryingFiles;
 import org.jspecify.annotations.Nullable;
@@ -44,10 +45,13 @@ final class ClusterSecrets implements Supplier<List<String>> {
 
 	private final LongSupplier clock;
 
+	@GuardedBy("this")
 	private List<String> current;
 
+	@GuardedBy("this")
 	private long readNanos;
 
+	@GuardedBy("this")
 	private @Nullable String lastProblem;
 
 	/**
@@ -78,6 +82,7 @@ final class ClusterSecrets implements Supplier<List<String>> {
 		return this.current;
 	}
 
+	@GuardedBy("this")
 	private void reload() {
 		try {
 			List<String> secrets = read();

@@ -5,6 +5,7 @@ import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.concurrent.TimeUnit;
 
+import com.google.errorprone.annotations.concurrent.GuardedBy;
 import io.github.bucket4j.distributed.remote.CommandResult;
 import io.github.bucket4j.distributed.remote.MutableBucketEntry;
 import io.github.bucket4j.distributed.remote.RemoteCommand;
@@ -33,10 +34,12 @@ final class LocalBuckets {
 
 	private final Clock clock;
 
+	@GuardedBy("this")
 	private final Map<String, Slot> slots = new LinkedHashMap<>(16, 0.75f, true);
 
 	private final LogLimiter fallbackWarning = new LogLimiter();
 
+	@GuardedBy("this")
 	private long calls;
 
 	LocalBuckets(Clock clock) {
@@ -91,6 +94,7 @@ final class LocalBuckets {
 		return this.calls;
 	}
 
+	@GuardedBy("this")
 	private Slot slot(String hash) {
 		Slot slot = this.slots.computeIfAbsent(hash, (key) -> new Slot());
 		if (this.slots.size() > MAX_BUCKETS) {

@@ -240,6 +240,7 @@ final class SharedBuckets {
 		/**
 		 * The result that is valid if the write of the current round succeeds.
 		 */
+		@GuardedBy("this")
 		private @Nullable CommandResult<T> tentative;
 
 		private Call(RemoteCommand<T> command, boolean strict) {

@@ -116,7 +116,7 @@ class TaskOperationsTests {
 		await().until(() -> running.value() > 0);
 		long started = System.nanoTime();
 		tasks.put(Task.of("mail", "send").id("a").group("alice"));
-		double minimum = System.nanoTime() - started;
+		double minimum = (double) (System.nanoTime() - started);
 		assertThat(running.value(TimeUnit.NANOSECONDS)).isBetween(minimum, (double) (System.nanoTime() - before));
 		tasks.cancel("mail", "a");
 		await().until(() -> running.value() == 0);
