@@ -48,10 +48,10 @@ record ApplicationFormat(Function<Object, @Nullable Object> writer,
 	}
 
 	@Override
-	public byte[] write(Object value) {
+	public byte[] write(Object value, boolean verify) {
 		byte[] bytes = (byte[]) Objects.requireNonNull(this.writer.apply(value));
 		// A JSON mapper, for example, writes many types that it refuses to read.
-		if (bytes.length <= RequestLimits.VALUE_BYTES) {
+		if (verify && bytes.length <= RequestLimits.VALUE_BYTES) {
 			read(bytes);
 		}
 		return bytes;

@@ -7,8 +7,11 @@ import org.jspecify.annotations.Nullable;
 /** The format in which session attributes are stored. Implementations are thread-safe. */
 interface AttributeFormat {
 
-	/** Serializes a value, and fails if this format would refuse to read the result. */
-	byte[] write(Object value) throws IOException, ClassNotFoundException;
+	/**
+	 * Serializes a value.
+	 * @param verify whether to fail if this format would refuse to read the result
+	 */
+	byte[] write(Object value, boolean verify) throws IOException, ClassNotFoundException;
 
 	/** Deserializes bytes, which any instance of the cluster may have forged. */
 	@Nullable Object read(byte[] bytes) throws IOException, ClassNotFoundException;

@@ -46,7 +46,7 @@ final class AttributeSerializer {
 			return false;
 		}
 		try {
-			this.format.write(value);
+			this.format.write(value, true);
 			return false;
 		}
 		catch (IOException | ClassNotFoundException | RuntimeException | StackOverflowError ex) {
@@ -59,8 +59,17 @@ final class AttributeSerializer {
 	}
 
 	ByteString serialize(String name, Object value) {
+		return serialize(name, value, true);
+	}
+
+	/** Returns bytes that are only compared, and therefore need no trial read. */
+	ByteString snapshot(String name, Object value) {
+		return serialize(name, value, false);
+	}
+
+	private ByteString serialize(String name, Object value, boolean verify) {
 		try {
-			return ByteString.copyFrom(this.format.write(value));
+			return ByteString.copyFrom(this.format.write(value, verify));
 		}
 		catch (NotAppliedException ex) {
 			throw new IllegalArgumentException("The session is not saved because its attribute '%s' is too large: %s."

@@ -350,7 +350,7 @@ final class ClusterSession implements Session {
 		/** Reading must also work for a value that this instance could not save again. */
 		private void takeSnapshot(Object read) {
 			try {
-				this.snapshot = serializer().serialize(this.name, read);
+				this.snapshot = serializer().snapshot(this.name, read);
 			}
 			catch (IllegalArgumentException ex) {
 				this.unwritable = true;
@@ -380,25 +380,23 @@ final class ClusterSession implements Session {
 
 		/** Returns the same object as before unless the attribute has to be written. */
 		ByteString serialize() {
-			if (this.value != null && (this.replaced || this.putBack)) {
-				ByteString current = serializer().serialize(this.name, this.value);
-				if (this.replaced || !isUnchanged(current)) {
-					this.bytes = current;
-					this.snapshot = null;
-				}
+			if (this.value != null && (this.replaced || (this.putBack && !isUnchanged(this.value)))) {
+				this.bytes = serializer().serialize(this.name, this.value);
+				this.snapshot = null;
 			}
 			this.replaced = false;
 			this.putBack = false;
 			return this.bytes;
 		}
 
-		private boolean isUnchanged(ByteString current) {
+		private boolean isUnchanged(Object read) {
+			ByteString current = serializer().snapshot(this.name, read);
 			if (current.equals(this.bytes) || current.equals(this.snapshot)) {
 				return true;
 			}
 			// Deserialization alone changes details such as a map's capacity.
 			Object original = serializer().deserialize(this.name, this.bytes);
-			return original != null && current.equals(serializer().serialize(this.name, original));
+			return original != null && current.equals(serializer().snapshot(this.name, original));
 		}
 
 		private AttributeSerializer serializer() {

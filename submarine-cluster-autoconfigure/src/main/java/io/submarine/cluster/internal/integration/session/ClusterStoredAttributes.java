@@ -2,11 +2,11 @@ package io.submarine.cluster.internal.integration.session;
 
 import java.security.Key;
 import java.time.Duration;
-import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Supplier;
 import java.util.function.UnaryOperator;
+import java.util.stream.Stream;
 
 import io.submarine.cluster.NotAppliedException;
 import io.submarine.cluster.internal.instance.ClusterParts.Services;
@@ -68,11 +68,10 @@ record ClusterStoredAttributes(SessionStore store, Services services) implements
 
 	private CompletableFuture<Optional<StoredSession>> find(Key key) {
 		return this.store.findLatest(key.sessionId())
-			.thenCompose((found) -> found.isPresent() ? CompletableFuture.completedFuture(List.of(found.get()))
-					: this.store.findByIndex(SessionChanges.PRINCIPAL_INDEXES.get(0), key.indexedName()))
-			.thenApply((candidates) -> candidates.stream()
-				.filter((stored) -> stored.record().created().toEpochMilli() == key.createdMillis())
-				.findFirst());
+			.thenCompose((found) -> found.isPresent()
+					? CompletableFuture.completedFuture(
+							found.filter((stored) -> stored.record().created().toEpochMilli() == key.createdMillis()))
+					: this.store.findRenamed(key.indexedName(), key.createdMillis()).thenApply(Stream::findFirst));
 	}
 
 	@Override

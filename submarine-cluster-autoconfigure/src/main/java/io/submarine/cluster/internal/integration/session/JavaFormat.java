@@ -45,7 +45,7 @@ record JavaFormat(@Nullable ClassLoader classLoader, @Nullable ObjectInputFilter
 	private static final int MIN_BYTES_PER_LEVEL = 6;
 
 	@Override
-	public byte[] write(Object value) throws IOException, ClassNotFoundException {
+	public byte[] write(Object value, boolean verify) throws IOException, ClassNotFoundException {
 		ByteArrayOutputStream buffer = new ByteArrayOutputStream(2048) {
 			@Override
 			public synchronized void write(byte[] bytes, int offset, int length) {
@@ -63,8 +63,8 @@ record JavaFormat(@Nullable ClassLoader classLoader, @Nullable ObjectInputFilter
 			byte[] bytes = buffer.toByteArray();
 			// A trial read takes time and runs application code, so it is omitted if no
 			// limit or filter can reject the value.
-			if (output.hasUnusualClass || bytes.length >= MAX_DEPTH * MIN_BYTES_PER_LEVEL || this.filter != null
-					|| ObjectInputFilter.Config.getSerialFilter() != null) {
+			if (verify && (output.hasUnusualClass || bytes.length >= MAX_DEPTH * MIN_BYTES_PER_LEVEL
+					|| this.filter != null || ObjectInputFilter.Config.getSerialFilter() != null)) {
 				read(bytes);
 			}
 			return bytes;

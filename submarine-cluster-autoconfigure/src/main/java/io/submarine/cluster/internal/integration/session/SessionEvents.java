@@ -6,6 +6,7 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 
 import com.google.protobuf.ByteString;
+import io.submarine.cluster.internal.event.PhasedLifecycle;
 import io.submarine.cluster.internal.protocol.HttpSessionEvent;
 import io.submarine.cluster.internal.support.RateLimitedLog;
 import io.submarine.cluster.internal.support.concurrent.Loggers;
@@ -14,7 +15,6 @@ import io.submarine.cluster.topic.TopicSubscription;
 import org.jspecify.annotations.Nullable;
 
 import org.springframework.context.ApplicationEventPublisher;
-import org.springframework.context.SmartLifecycle;
 import org.springframework.session.events.AbstractSessionEvent;
 import org.springframework.session.events.SessionCreatedEvent;
 import org.springframework.session.events.SessionDeletedEvent;
@@ -24,7 +24,7 @@ import org.springframework.session.events.SessionExpiredEvent;
  * Publishes Spring Session's events in this application context, for the sessions of all
  * instances. Listeners are called one at a time on a dedicated thread.
  */
-final class SessionEvents implements TopicListener<ByteString>, SmartLifecycle {
+final class SessionEvents extends PhasedLifecycle implements TopicListener<ByteString> {
 
 	/** Starts before the web server, and stops after it. */
 	private static final int PHASE = DEFAULT_PHASE - 3072;
@@ -40,6 +40,7 @@ final class SessionEvents implements TopicListener<ByteString>, SmartLifecycle {
 	private volatile @Nullable TopicSubscription subscription;
 
 	SessionEvents(SessionStore store, Object repository, ApplicationEventPublisher publisher) {
+		super(PHASE);
 		this.store = store;
 		this.repository = repository;
 		this.publisher = publisher;
@@ -113,25 +114,16 @@ final class SessionEvents implements TopicListener<ByteString>, SmartLifecycle {
 	@Override
 	public void start() {
 		this.subscription = this.store.subscribe(this);
+		super.start();
 	}
 
 	@Override
 	public void stop() {
+		super.stop();
 		TopicSubscription current = this.subscription;
-		this.subscription = null;
 		if (current != null) {
 			current.close();
 		}
-	}
-
-	@Override
-	public boolean isRunning() {
-		return this.subscription != null;
-	}
-
-	@Override
-	public int getPhase() {
-		return PHASE;
 	}
 
 }

@@ -2,6 +2,7 @@ package io.submarine.cluster.internal.integration.session;
 
 import java.util.concurrent.CompletableFuture;
 
+import com.google.errorprone.annotations.concurrent.GuardedBy;
 import io.submarine.cluster.session.SessionUnavailableException;
 import org.jspecify.annotations.Nullable;
 
@@ -20,6 +21,7 @@ final class SessionRequest {
 	 * The request's session. Spring Session loads it again after the response is
 	 * committed, and Spring Security loads it again to enforce {@code maximumSessions}.
 	 */
+	@GuardedBy("this")
 	private @Nullable ClusterSession session;
 
 	/**

@@ -10,6 +10,7 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Executor;
 import java.util.concurrent.atomic.AtomicBoolean;
 
+import com.google.errorprone.annotations.concurrent.GuardedBy;
 import com.google.protobuf.ByteString;
 import io.submarine.cluster.ClusterException;
 import io.submarine.cluster.internal.protocol.HttpSessionEvent;
@@ -24,7 +25,6 @@ import org.slf4j.Logger;
 import org.springframework.http.server.ServerHttpRequest;
 import org.springframework.http.server.ServerHttpResponse;
 import org.springframework.http.server.ServletServerHttpRequest;
-import org.springframework.session.FindByIndexNameSessionRepository;
 import org.springframework.session.MapSession;
 import org.springframework.web.socket.CloseStatus;
 import org.springframework.web.socket.WebSocketHandler;
@@ -75,8 +75,10 @@ final class SessionSockets implements HandshakeInterceptor, TopicListener<ByteSt
 
 	private final Executor verifier;
 
+	@GuardedBy("this")
 	private @Nullable TopicSubscription subscription;
 
+	@GuardedBy("this")
 	private boolean closed;
 
 	SessionSockets(SessionStore store, Scheduler scheduler) {
@@ -241,15 +243,9 @@ final class SessionSockets implements HandshakeInterceptor, TopicListener<ByteSt
 
 	/** Finds the session of a login, even if its ID has changed since the handshake. */
 	private Optional<StoredSession> find(Login login) {
-		Optional<StoredSession> found = this.store.find(login.id()).join();
-		if (found.isPresent()) {
-			return found;
-		}
-		return this.store.findByIndex(FindByIndexNameSessionRepository.PRINCIPAL_NAME_INDEX_NAME, login.principal())
+		return this.store.find(login.id())
 			.join()
-			.stream()
-			.filter((stored) -> stored.record().created().toEpochMilli() == login.created())
-			.findAny();
+			.or(() -> this.store.findRenamed(login.principal(), login.created()).join().findAny());
 	}
 
 	private void disconnect(Connection connection, CloseStatus status) {

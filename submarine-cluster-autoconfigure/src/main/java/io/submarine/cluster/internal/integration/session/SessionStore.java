@@ -12,6 +12,7 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.atomic.LongAdder;
+import java.util.stream.Stream;
 
 import com.google.protobuf.ByteString;
 import io.submarine.cluster.ClusterException;
@@ -317,14 +318,16 @@ final class SessionStore {
 			.thenCompose((existed) -> (existed ? DONE : deleteRenamed(session)).thenApply((done) -> true));
 	}
 
-	/** Recognizes a session under another ID by its user and its creation time. */
 	CompletableFuture<?> deleteRenamed(SessionRecord session) {
-		return findByIndex(SessionChanges.PRINCIPAL_INDEXES.get(0), session.principal())
-			.thenCompose((found) -> CompletableFuture.allOf(found.stream()
-				.map(StoredSession::record)
-				.filter((other) -> other.created().equals(session.created()))
-				.map(this::delete)
-				.toArray(CompletableFuture<?>[]::new)));
+		return findRenamed(session.principal(), session.created().toEpochMilli())
+			.thenCompose((found) -> CompletableFuture
+				.allOf(found.map(StoredSession::record).map(this::delete).toArray(CompletableFuture<?>[]::new)));
+	}
+
+	/** Recognizes a session under another ID by its user and its creation time. */
+	CompletableFuture<Stream<StoredSession>> findRenamed(@Nullable String principal, long createdMillis) {
+		return findByIndex(SessionChanges.PRINCIPAL_INDEXES.get(0), principal).thenApply((found) -> found.stream()
+			.filter((stored) -> stored.record().created().toEpochMilli() == createdMillis));
 	}
 
 	private CompletableFuture<Boolean> remove(SessionRecord session, Compare condition, HttpSessionEvent event) {

@@ -74,7 +74,7 @@ class AttributeSerializerTests {
 	@Test
 	void sizeLimitsApplyEvenWithAPermissiveObjectInputFilter() {
 		JavaFormat permissive = new JavaFormat(null, (info) -> ObjectInputFilter.Status.ALLOWED);
-		assertThatIOException().isThrownBy(() -> permissive.write(Collections.nCopies(1_000_000, "same")));
+		assertThatIOException().isThrownBy(() -> permissive.write(Collections.nCopies(1_000_000, "same"), true));
 	}
 
 	@Test

@@ -1,11 +1,14 @@
 package io.submarine.cluster.internal.integration.session;
 
 import java.io.ObjectInputFilter;
+import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.HashSet;
 import java.util.Map;
 import java.util.Set;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.concurrent.atomic.AtomicReference;
 import java.util.stream.Stream;
 
 import com.google.protobuf.ByteString;
@@ -99,6 +102,20 @@ class ClusterSessionTests {
 		assertThat(session.changes().after().attributes()).containsOnlyKeys("cart", name);
 		session.setAttribute(name, new Object());
 		assertThat(session.changes().after().attributes()).containsOnlyKeys("cart");
+	}
+
+	@Test
+	void requestThatOnlyReadsAnAttributeDeserializesItOnce() {
+		AtomicInteger reads = new AtomicInteger();
+		AttributeSerializer counting = new AttributeSerializer(
+				new ApplicationFormat((value) -> value.toString().getBytes(StandardCharsets.UTF_8), (bytes) -> {
+					reads.incrementAndGet();
+					return new AtomicReference<>(new String((byte[]) bytes, StandardCharsets.UTF_8));
+				}));
+		ClusterSession session = load(load("cart", ByteString.copyFromUtf8("book")).stored().record(), counting);
+		assertThat(session.<Object>getAttribute("cart")).hasToString("book");
+		assertThat(session.changes().isEmpty()).isTrue();
+		assertThat(reads).hasValue(1);
 	}
 
 	private ClusterSession load(String name, ByteString bytes) {

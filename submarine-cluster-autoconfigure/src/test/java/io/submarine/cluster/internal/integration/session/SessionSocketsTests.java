@@ -21,6 +21,7 @@ import org.springframework.web.socket.WebSocketSession;
 import org.springframework.web.socket.handler.TextWebSocketHandler;
 
 import static org.mockito.ArgumentMatchers.any;
+import static org.mockito.ArgumentMatchers.anyLong;
 import static org.mockito.ArgumentMatchers.argThat;
 import static org.mockito.BDDMockito.given;
 import static org.mockito.Mockito.clearInvocations;
@@ -152,6 +153,7 @@ class SessionSocketsTests {
 			.map((created) -> new SessionRecord("new", created, created, SessionRecord.NO_TIMEOUT, "alice", Map.of()))
 			.map((session) -> new StoredSession(session, 1, false))
 			.toList();
+		given(store.findRenamed(any(), anyLong())).willCallRealMethod();
 		given(store.findByIndex(FindByIndexNameSessionRepository.PRINCIPAL_NAME_INDEX_NAME, "alice"))
 			.willReturn(CompletableFuture.completedFuture(sessions));
 	}
