@@ -47,6 +47,7 @@ import io.submarine.cluster.internal.setup.PropertyBinder;
 import io.submarine.cluster.internal.store.MetadataTemplates;
 import io.submarine.cluster.internal.support.concurrent.DaemonThreads;
 import io.submarine.cluster.internal.support.concurrent.Scheduler;
+import io.submarine.cluster.internal.support.json.DefaultMapper;
 import io.submarine.cluster.internal.task.TaskEngine;
 import io.submarine.cluster.internal.task.TaskTemplate;
 import io.submarine.cluster.internal.test.TestHooks;
@@ -140,10 +141,15 @@ final class ClusterFactory implements BeanFactoryInitializer<ListableBeanFactory
 	}
 
 	private JsonMapper mapper() {
-		JsonMapper.Builder builder = JsonMetadataSerializer.mapperBuilder();
-		this.context.getBeanProvider(ClusterJsonMapperBuilderCustomizer.class)
+		List<ClusterJsonMapperBuilderCustomizer> customizers = this.context
+			.getBeanProvider(ClusterJsonMapperBuilderCustomizer.class)
 			.orderedStream()
-			.forEach((customizer) -> customizer.customize(builder));
+			.toList();
+		if (customizers.isEmpty()) {
+			return new DefaultMapper();
+		}
+		JsonMapper.Builder builder = JsonMetadataSerializer.mapperBuilder();
+		customizers.forEach((customizer) -> customizer.customize(builder));
 		return builder.build();
 	}
 

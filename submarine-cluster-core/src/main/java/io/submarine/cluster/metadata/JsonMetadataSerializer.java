@@ -1,23 +1,13 @@
 package io.submarine.cluster.metadata;
 
 import java.lang.reflect.Type;
-import java.util.LinkedHashSet;
-import java.util.Set;
 
 import io.submarine.cluster.NotAppliedException;
 import io.submarine.cluster.NotAppliedException.Reason;
 import io.submarine.cluster.internal.support.json.CheckedJson;
+import io.submarine.cluster.internal.support.json.DefaultMapper;
 import org.jspecify.annotations.Nullable;
-import tools.jackson.databind.DeserializationFeature;
-import tools.jackson.databind.MapperFeature;
-import tools.jackson.databind.cfg.CoercionAction;
-import tools.jackson.databind.cfg.CoercionInputShape;
-import tools.jackson.databind.cfg.DateTimeFeature;
-import tools.jackson.databind.cfg.EnumFeature;
-import tools.jackson.databind.cfg.MapperBuilder;
 import tools.jackson.databind.json.JsonMapper;
-import tools.jackson.databind.module.SimpleModule;
-import tools.jackson.databind.type.LogicalType;
 
 /**
  * The default {@link MetadataSerializer}, which uses Jackson to store values as JSON.
@@ -32,12 +22,18 @@ import tools.jackson.databind.type.LogicalType;
  * part of the value, such as the comparator of a sorted collection, the flags of a
  * {@code Pattern} or the time zone of a {@code Calendar}. Fields that are
  * {@code transient} or annotated with {@code @JsonIgnore} are excluded from the
- * comparison.
+ * comparison. With the default mapper, the serializer omits the deserialization if it has
+ * proved that the result would be the same. It can prove that for records and beans that
+ * have no Jackson annotations, and whose constructors, getters and setters only access
+ * their fields.
  * <p>
  * Serialization stops at 4 MiB with a {@link NotAppliedException}, because the cluster
  * accepts no larger value or message. Deserialization fails if the requested class has
- * none of the properties of a JSON object. An untyped decimal number is read as a
- * {@code Double}, or as a {@code BigDecimal} if a {@code Double} would change its digits.
+ * none of the properties of a JSON object, or if it would change a part of the value, as
+ * when "007" is read as a number, a number as a time, a date and time as a date, or a
+ * list with duplicates as a set. A collection or a map of objects cannot be read as a raw
+ * type such as {@code List.class}. An untyped decimal number is read as a {@code Double},
+ * or as a {@code BigDecimal} if a {@code Double} would change its digits.
  */
 public final class JsonMetadataSerializer implements MetadataSerializer {
 
@@ -47,7 +43,7 @@ public final class JsonMetadataSerializer implements MetadataSerializer {
 	 * Creates a serializer that uses the default settings of {@link #mapperBuilder()}.
 	 */
 	public JsonMetadataSerializer() {
-		this(mapperBuilder().build());
+		this(new DefaultMapper());
 	}
 
 	/**
@@ -84,21 +80,7 @@ public final class JsonMetadataSerializer implements MetadataSerializer {
 	 * @return a new builder, to which you can add modules and mix-ins
 	 */
 	public static JsonMapper.Builder mapperBuilder() {
-		return JsonMapper.builder()
-			.addModules(MapperBuilder.findModules()
-				.stream()
-				.filter((module) -> module.getClass().getName().equals("tools.jackson.module.kotlin.KotlinModule"))
-				.toList())
-			.disable(DeserializationFeature.FAIL_ON_UNKNOWN_PROPERTIES,
-					DeserializationFeature.FAIL_ON_NULL_FOR_PRIMITIVES, DeserializationFeature.ACCEPT_FLOAT_AS_INT)
-			.addModule(new SimpleModule("ordered-sets").addAbstractTypeMapping(Set.class, LinkedHashSet.class))
-			.enable(MapperFeature.ALLOW_FINAL_FIELDS_AS_MUTATORS)
-			.enable(EnumFeature.FAIL_ON_NUMBERS_FOR_ENUMS)
-			.withCoercionConfig(LogicalType.Boolean,
-					(coercion) -> coercion.setCoercion(CoercionInputShape.Integer, CoercionAction.Fail))
-			.disable(EnumFeature.READ_ENUMS_USING_TO_STRING, EnumFeature.WRITE_ENUMS_USING_TO_STRING)
-			.disable(DateTimeFeature.ADJUST_DATES_TO_CONTEXT_TIME_ZONE)
-			.enable(DateTimeFeature.WRITE_DATES_WITH_ZONE_ID);
+		return DefaultMapper.settings();
 	}
 
 	@Override

@@ -30,7 +30,6 @@ import io.submarine.cluster.internal.protocol.ExpiryTime;
 import io.submarine.cluster.internal.protocol.Get;
 import io.submarine.cluster.internal.protocol.GetResult;
 import io.submarine.cluster.internal.protocol.Increment;
-import io.submarine.cluster.internal.protocol.IncrementResult;
 import io.submarine.cluster.internal.protocol.Keys;
 import io.submarine.cluster.internal.protocol.LeaseGrant;
 import io.submarine.cluster.internal.protocol.ListQuery;
@@ -354,7 +353,7 @@ final class MetadataCalls {
 
 	<T> ReplyReader<?, MetadataEntry<T>> put(String key, T value, WriteOptions options, @Nullable Executor async) {
 		String what = what("put", key);
-		Step step = new Step(Step.Kind.PUT, key, value, options.life());
+		Step step = Step.put(key, value, options.life());
 		if (options.condition != null) {
 			return commit(what, Transaction.create().when(key, options.condition).then(step), true, async)
 				.map((result) -> result.stored(0, value));
@@ -365,7 +364,7 @@ final class MetadataCalls {
 	}
 
 	ReplyReader<?, Boolean> putIfAbsent(String key, Object value, WriteOptions... options) {
-		Transaction transaction = Transaction.when(key).isAbsent().thenPut(key, value, options);
+		Transaction transaction = Transaction.when(key).isAbsent().then(Step.put(key, value, Step.lifeOf(options)));
 		return commit(what("put", key), transaction, false, null).map(TransactionResult::succeeded);
 	}
 
@@ -381,25 +380,17 @@ final class MetadataCalls {
 				case KEEP, EXPIRE -> increment.setTtlMillis(life.number());
 			}
 		}
-		Command command = Command.newBuilder().setIncrement(increment).build();
-		return write(what, command, (reply) -> {
-			checkCounter(command.getIncrement(), reply.getIncrement());
+		long ttl = increment.getTtlMillis();
+		return write(what, Command.newBuilder().setIncrement(increment).build(), (reply) -> {
+			if (ttl != 0 && reply.getIncrement().getPut().getExpiresAtWallMillis() == 0
+					&& this.counterExpiryWarning.once()) {
+				logger
+					.warn("The counter '{}' will not expire after {} ms, because increment sets a time to live only when "
+							+ "it creates the entry, and the entry already exists without one. Delete the entry to reset "
+							+ "the counter. This warning is not repeated for other counters.", key, ttl);
+			}
 			return reply.getIncrement().getValue();
 		});
-	}
-
-	/**
-	 * Warns about an increment that has succeeded but probably does not have the intended
-	 * effect.
-	 */
-	private void checkCounter(Increment increment, IncrementResult result) {
-		String key = increment.getKey();
-		if (increment.getTtlMillis() != 0 && result.getPut().getExpiresAtWallMillis() == 0
-				&& this.counterExpiryWarning.once()) {
-			logger.warn("The counter '{}' will not expire after {} ms, because increment sets a time to live only when "
-					+ "it creates the entry, and the entry already exists without one. Delete the entry to reset "
-					+ "the counter. This warning is not repeated for other counters.", key, increment.getTtlMillis());
-		}
 	}
 
 	static <T> MetadataEntry<T> stored(String key, T value, PutResult result) {
@@ -429,7 +420,7 @@ final class MetadataCalls {
 		// earlier queued submission sets. It must therefore not supersede that
 		// submission.
 		boolean replaceable = options.life == null || options.life.kind() != Life.Kind.KEEP;
-		return enqueue(what("put", key), new Step(Step.Kind.PUT, key, value, options.life), replaceable);
+		return enqueue(what("put", key), Step.put(key, value, options.life), replaceable);
 	}
 
 	ReplyReader<?, Long> enqueueDelete(String key) {
@@ -520,6 +511,10 @@ final class MetadataCalls {
 	}
 
 	private Operation operation(String what, Step step) {
+		AddedValue added = step.added();
+		if (added != null && !this.codec.canStore(added)) {
+			added.checkUnchanged(what);
+		}
 		Operation.Builder operation = Operation.newBuilder();
 		switch (step.kind()) {
 			case PUT -> {
@@ -543,7 +538,11 @@ final class MetadataCalls {
 	}
 
 	private Put.Builder put(String what, Step step) {
-		Put.Builder put = Put.newBuilder().setKey(step.key()).setValue(this.codec.write(what, step.value()));
+		AddedValue added = step.added();
+		Put.Builder put = Put.newBuilder()
+			.setKey(step.key())
+			.setValue((added != null && this.codec.canStore(added)) ? ValueCodec.wrap(what, added.json())
+					: this.codec.write(what, step.value()));
 		Life life = step.life();
 		if (life != null) {
 			switch (life.kind()) {

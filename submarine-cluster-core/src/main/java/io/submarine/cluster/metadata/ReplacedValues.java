@@ -2,10 +2,7 @@ package io.submarine.cluster.metadata;
 
 import java.lang.reflect.Type;
 import java.util.ArrayList;
-import java.util.Collection;
 import java.util.List;
-import java.util.Map;
-import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 
 import io.submarine.cluster.NotAppliedException;
@@ -18,9 +15,7 @@ import io.submarine.cluster.internal.support.concurrent.Callbacks;
 import io.submarine.cluster.metadata.Transaction.KeyCondition;
 import io.submarine.cluster.metadata.Transaction.Step;
 import io.submarine.cluster.metadata.WriteOptions.Condition;
-import org.jspecify.annotations.Nullable;
 
-import org.springframework.beans.BeanUtils;
 import org.springframework.core.ResolvableType;
 
 /**
@@ -41,7 +36,9 @@ final class ReplacedValues {
 		this.what = what;
 		for (int i = 0; i < transaction.thenSteps.size(); i++) {
 			Step step = transaction.thenSteps.get(i);
-			ResolvableType type = (step.kind() == Step.Kind.PUT) ? typeWithProperties(step.value()) : null;
+			AddedValue added = step.added();
+			ResolvableType type = (added != null && added.json() != null) ? added.type()
+					: (step.kind() == Step.Kind.PUT) ? AddedValue.typeWithProperties(step.value()) : null;
 			for (KeyCondition condition : transaction.conditions) {
 				if (type != null && condition.key().equals(step.key()) && condition.expected().number() != 0) {
 					this.replaced.add(new Replaced(i, type.getType(), condition.expected(), read(condition)));
@@ -49,33 +46,6 @@ final class ReplacedValues {
 				}
 			}
 		}
-	}
-
-	/**
-	 * Returns the type as which the caller has read a value, or {@code null} if a value
-	 * of that type cannot have unknown properties.
-	 */
-	private static @Nullable ResolvableType typeWithProperties(@Nullable Object value) {
-		if (value instanceof Map<?, ?> map) {
-			ResolvableType values = elementType(map.values());
-			return (values != null)
-					? ResolvableType.forClassWithGenerics(Map.class, ResolvableType.forClass(String.class), values)
-					: null;
-		}
-		if (value instanceof Collection<?> collection) {
-			ResolvableType elements = elementType(collection);
-			return (elements != null) ? ResolvableType.forClassWithGenerics(List.class, elements) : null;
-		}
-		return (value == null || BeanUtils.isSimpleProperty(value.getClass())) ? null
-				: ResolvableType.forClass(value.getClass());
-	}
-
-	private static @Nullable ResolvableType elementType(Collection<?> elements) {
-		return elements.stream()
-			.map(ReplacedValues::typeWithProperties)
-			.filter(Objects::nonNull)
-			.findFirst()
-			.orElse(null);
 	}
 
 	private CompletableFuture<Entry> read(KeyCondition condition) {

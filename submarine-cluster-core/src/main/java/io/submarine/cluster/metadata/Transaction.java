@@ -30,8 +30,10 @@ import org.jspecify.annotations.Nullable;
  * Committing events inside a database transaction therefore logs a warning.
  * <p>
  * The builder methods modify and return the same object, so this class is not
- * thread-safe. Values are serialized at the commit, so do not change an object after you
- * have added it. You can commit the same transaction more than once.
+ * thread-safe. A step stores the content that its value had when the step was added. The
+ * commit fails with a {@link io.submarine.cluster.NotAppliedException} if you have since
+ * changed an event or the data of a task, or a value that needs a custom serializer or
+ * mapper. You can commit the same transaction more than once.
  */
 public final class Transaction {
 
@@ -96,7 +98,7 @@ public final class Transaction {
 	 * @throws IllegalArgumentException if the options contain a condition
 	 */
 	public Transaction thenPut(String key, Object value, WriteOptions... options) {
-		return then(Step.put(key, value, options));
+		return then(Step.putLater(key, value, options));
 	}
 
 	/**
@@ -128,7 +130,7 @@ public final class Transaction {
 	 * @return this transaction
 	 */
 	public Transaction thenPublish(Object event) {
-		return then(new Step(Step.Kind.PUBLISH, "", event, null));
+		return then(new Step(Step.Kind.PUBLISH, "", event, null, AddedValue.of(event)));
 	}
 
 	/**
@@ -140,7 +142,7 @@ public final class Transaction {
 	 * @return this transaction
 	 */
 	public Transaction thenSend(String memberId, Object event) {
-		return then(new Step(Step.Kind.PUBLISH, memberId, event, null));
+		return then(new Step(Step.Kind.PUBLISH, memberId, event, null, AddedValue.of(event)));
 	}
 
 	/**
@@ -151,7 +153,7 @@ public final class Transaction {
 	 * @return this transaction
 	 */
 	public Transaction thenEnqueue(Task task) {
-		return then(new Step(Step.Kind.ENQUEUE, "", task, null));
+		return then(new Step(Step.Kind.ENQUEUE, "", task, null, AddedValue.of(task.data())));
 	}
 
 	/**
@@ -163,7 +165,7 @@ public final class Transaction {
 	 * @throws IllegalArgumentException if the options contain a condition
 	 */
 	public Transaction otherwisePut(String key, Object value, WriteOptions... options) {
-		return otherwise(Step.put(key, value, options));
+		return otherwise(Step.putLater(key, value, options));
 	}
 
 	/**
@@ -214,19 +216,32 @@ public final class Transaction {
 	 * A single step of a transaction. For a {@code PUBLISH} step, {@code key} holds the
 	 * ID of the receiving member, or an empty string if the event is sent to all members.
 	 */
-	record Step(Kind kind, String key, @Nullable Object value, WriteOptions.@Nullable Life life) {
+	record Step(Kind kind, String key, @Nullable Object value, WriteOptions.@Nullable Life life,
+			@Nullable AddedValue added) {
 
-		static Step put(String key, Object value, WriteOptions... options) {
-			return new Step(Kind.PUT, key, value,
-					WriteOptions.unconditional("a transaction step or putIfAbsent", options).life);
+		/** Creates a step whose value is serialized before the call returns. */
+		static Step put(String key, Object value, WriteOptions.@Nullable Life life) {
+			return new Step(Kind.PUT, key, value, life, null);
+		}
+
+		/** Creates a step whose value the caller can change before the commit. */
+		static Step putLater(String key, Object value, WriteOptions... options) {
+			WriteOptions.Life life = lifeOf(options);
+			// The commit rejects null.
+			return (value instanceof byte[] bytes) ? put(key, bytes.clone(), life)
+					: new Step(Kind.PUT, key, value, life, (value != null) ? AddedValue.ofValue(value) : null);
+		}
+
+		static WriteOptions.@Nullable Life lifeOf(WriteOptions... options) {
+			return WriteOptions.unconditional("a transaction step or putIfAbsent", options).life;
 		}
 
 		static Step delete(String key) {
-			return new Step(Kind.DELETE, key, null, null);
+			return new Step(Kind.DELETE, key, null, null, null);
 		}
 
 		static Step get(String key) {
-			return new Step(Kind.GET, key, null, null);
+			return new Step(Kind.GET, key, null, null, null);
 		}
 
 		@Override

@@ -218,7 +218,7 @@ final class Update<T> {
 		}
 		Transaction transaction = ((found != null) ? Transaction.when(this.key).isUnchanged(found)
 				: Transaction.when(this.key).isAbsent())
-			.then(new Transaction.Step(Transaction.Step.Kind.PUT, this.key, encoded, this.life))
+			.then(Transaction.Step.put(this.key, encoded, this.life))
 			.otherwiseGet(this.key);
 		long sent = this.metadataCalls.nanoTime();
 		return this.metadataCalls.until(this.deadline).commit(this.what, transaction, null).map((result) -> {

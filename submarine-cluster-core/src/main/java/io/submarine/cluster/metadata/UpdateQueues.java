@@ -8,6 +8,8 @@ import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 
+import com.google.errorprone.annotations.concurrent.GuardedBy;
+
 /**
  * Decides when each {@code update} call of an instance may start. Updates of the same key
  * take turns in arrival order, because all but one of them would otherwise conflict.
@@ -34,12 +36,14 @@ final class UpdateQueues {
 	/**
 	 * The turns for each key. The first one belongs to the running update.
 	 */
+	@GuardedBy("this")
 	private final Map<String, Set<CompletableFuture<Boolean>>> queues = new HashMap<>();
 
 	/**
 	 * The last write of the most recently updated keys, oldest first. It outlives the
 	 * queue, so that a single thread that updates a key in a loop also leaves gaps.
 	 */
+	@GuardedBy("this")
 	private final Map<String, LastWrite> recent = new LinkedHashMap<>();
 
 	/**

@@ -74,6 +74,15 @@ final class ValueCodec {
 							value.getClass().getName(), ex.getMessage()),
 					ex);
 		}
+		return wrap(what, bytes);
+	}
+
+	/** Returns whether the recorded JSON is what this codec would have written. */
+	boolean canStore(AddedValue added) {
+		return added.verified() && this.standard.equals(this.serializer) && this.standard.json.hasDefaultMapper();
+	}
+
+	static ByteString wrap(String what, byte @Nullable [] bytes) {
 		// No defensive copy is needed, because the MetadataSerializer contract forbids
 		// modifying the returned array.
 		return UnsafeByteOperations.unsafeWrap(checkSize(what, bytes));

@@ -1,14 +1,29 @@
 package io.submarine.cluster.metadata;
 
+import java.lang.reflect.Type;
+import java.math.BigDecimal;
+import java.math.BigInteger;
 import java.nio.charset.StandardCharsets;
 import java.sql.Timestamp;
+import java.time.Duration;
+import java.time.Instant;
+import java.time.LocalDate;
+import java.time.LocalDateTime;
+import java.time.LocalTime;
+import java.time.OffsetDateTime;
+import java.time.Year;
+import java.time.YearMonth;
+import java.time.ZoneOffset;
+import java.time.format.DateTimeFormatter;
 import java.util.Calendar;
 import java.util.Collections;
 import java.util.Comparator;
 import java.util.Date;
 import java.util.LinkedHashSet;
 import java.util.List;
+import java.util.Map;
 import java.util.PriorityQueue;
+import java.util.Random;
 import java.util.Set;
 import java.util.TimeZone;
 import java.util.TreeMap;
@@ -16,7 +31,22 @@ import java.util.TreeSet;
 import java.util.regex.Pattern;
 
 import io.submarine.cluster.NotAppliedException;
+import com.fasterxml.jackson.annotation.JsonFormat;
+import com.fasterxml.jackson.annotation.JsonFormat.Shape;
+import com.fasterxml.jackson.annotation.JsonIdentityInfo;
+import com.fasterxml.jackson.annotation.JsonTypeInfo;
+import com.fasterxml.jackson.annotation.ObjectIdGenerators;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+import tools.jackson.core.JacksonException;
+import tools.jackson.databind.cfg.DateTimeFeature;
+import tools.jackson.databind.exc.MismatchedInputException;
+import tools.jackson.databind.ext.javatime.deser.LocalDateDeserializer;
+import tools.jackson.databind.ext.javatime.ser.LocalDateSerializer;
+import tools.jackson.databind.json.JsonMapper;
+import tools.jackson.databind.module.SimpleModule;
+import tools.jackson.databind.node.JsonNodeFactory;
 
 import org.springframework.core.ResolvableType;
 
@@ -64,7 +94,108 @@ class ChangedValuesTests {
 		assertThatRuntimeException().isThrownBy(() -> read("\"007\"", Long.class));
 	}
 
-	private Object read(String json, Class<?> type) {
+	/** Stores a generated value of one class, and reads it as another class. */
+	@Test
+	void generatedValueIsReadUnchangedOrNotAtAllAtEveryDepth() {
+		List<Class<?>> targets = List.of(String.class, Integer.class, Long.class, BigInteger.class, BigDecimal.class,
+				Instant.class, OffsetDateTime.class, LocalDate.class, LocalTime.class, LocalDateTime.class,
+				Duration.class);
+		int readable = 0;
+		for (int seed = 1; seed <= 2_000; seed++) {
+			Random random = new Random(seed * 0x9E3779B97F4A7C15L);
+			Object value = scalar(random);
+			ResolvableType type = ResolvableType.forClass(targets.get(random.nextInt(targets.size())));
+			for (int depth = random.nextInt(4); depth > 0; depth--) {
+				int kind = random.nextInt(3);
+				value = List.of(new Box<>(value), List.of(value), Map.of("key", value)).get(kind);
+				type = (kind == 2)
+						? ResolvableType.forClassWithGenerics(Map.class, ResolvableType.forClass(String.class), type)
+						: ResolvableType.forClassWithGenerics((kind == 0) ? Box.class : List.class, type);
+			}
+			String json = JsonMapper.shared().writeValueAsString(value);
+			Object found;
+			try {
+				found = read(json, type.getType());
+			}
+			catch (JacksonException ex) {
+				continue;
+			}
+			readable++;
+			// The string "7" and the number 7 count as the same value.
+			assertThat(JsonMapper.shared().writeValueAsString(found).replace("\"", "")).as("seed %s, %s", seed, type)
+				.isEqualTo(json.replace("\"", ""));
+		}
+		assertThat(readable).isBetween(300, 1_000);
+	}
+
+	private static Object scalar(Random random) {
+		int number = random.nextInt(100_000);
+		LocalDateTime time = LocalDateTime.ofEpochSecond(random.nextInt(), 0, ZoneOffset.UTC);
+		List<Object> choices = List.of(number, String.valueOf(number), "00" + number, "+" + number, " " + number, time,
+				time.toLocalDate(), time.toLocalTime(), time.toInstant(ZoneOffset.UTC), Duration.ofSeconds(number));
+		return choices.get(random.nextInt(choices.size()));
+	}
+
+	@ParameterizedTest
+	@ValueSource(strings = { "{'count':'007'}", "{'count':''}", "{'counts':[1,'007']}", "{'byCount':{'007':'a'}}",
+			"{'date':1767225600000}", "{'names':['a','a']}", "{'inner':{'names':['a','b','a']}}",
+			"{'inner':{'names':['a','a'],'type':'fields'}}" })
+	void fieldIsNotReadIfItWouldChange(String json) {
+		assertThatExceptionOfType(MismatchedInputException.class)
+			.isThrownBy(() -> read(json.replace('\'', '"'), Fields.class));
+	}
+
+	@Test
+	void formatsThatTheClassDeclaresAreRead() {
+		Formats formats = new Formats(Instant.ofEpochSecond(5, 1), LocalDate.EPOCH, 7, List.of(Duration.ofSeconds(5)));
+		assertThat(this.serializer.deserialize(this.serializer.serialize(formats), Formats.class)).isEqualTo(formats);
+		assertThat((double[]) read("[1.5,\"NaN\"]", double[].class)).containsExactly(1.5, Double.NaN);
+		JsonMetadataSerializer timestamps = new JsonMetadataSerializer(
+				JsonMetadataSerializer.mapperBuilder().enable(DateTimeFeature.WRITE_DATES_AS_TIMESTAMPS).build());
+		assertThat(timestamps.deserialize(timestamps.serialize(Instant.EPOCH), Instant.class)).isEqualTo(Instant.EPOCH);
+	}
+
+	@Test
+	void timesAreReadInTheFormatInWhichTheMapperWritesThem() {
+		JsonMetadataSerializer digits = new JsonMetadataSerializer(JsonMetadataSerializer.mapperBuilder()
+			.addModule(new SimpleModule().addSerializer(new LocalDateSerializer(DateTimeFormatter.BASIC_ISO_DATE))
+				.addDeserializer(LocalDate.class, new LocalDateDeserializer(DateTimeFormatter.BASIC_ISO_DATE)))
+			.build());
+		assertThat(List.of(LocalDate.EPOCH, Year.of(2026), YearMonth.of(2026, 1), new Timestamp(1000),
+				new java.sql.Date(0)))
+			.allSatisfy(
+					(time) -> assertThat(digits.deserialize(digits.serialize(time), time.getClass())).isEqualTo(time));
+	}
+
+	@Test
+	void setCanReferToAnObjectThatFollowsIt() {
+		Team team = (Team) read("{\"members\":[1],\"leader\":{\"id\":1}}", Team.class);
+		assertThat(team.members).containsExactly(team.leader);
+	}
+
+	@Test
+	void elementsOfAClassAreNotReadAsMapsUnlessTheCallerAsksForObjects() {
+		Map.of("[{\"a\":1}]", List.class, "[[],[{\"a\":1}]]", List.class, "{\"key\":{\"a\":1}}", Map.class)
+			.forEach((json, raw) -> assertThatIllegalArgumentException().isThrownBy(() -> read(json, raw))
+				.withMessageContaining("ParameterizedTypeReference"));
+		assertThat(read("[{\"a\":1}]", ResolvableType.forClassWithGenerics(List.class, Object.class).getType()))
+			.isEqualTo(List.of(Map.of("a", 1)));
+		assertThat(read("[\"a\",{\"a\":1}]", List.class)).isEqualTo(List.of("a", Map.of("a", 1)));
+	}
+
+	@Test
+	void hugeNumberIsRefusedBeforeItIsConvertedToDigits() {
+		BigInteger huge = BigInteger.ONE.shiftLeft(4_000_000);
+		assertThat(List.of(huge, new Box<>(new BigDecimal(huge)), Map.of(huge, 1),
+				JsonNodeFactory.instance.arrayNode().add(huge)))
+			.allSatisfy((value) -> assertThatRuntimeException().isThrownBy(() -> this.serializer.serialize(value))
+				.withMessageContaining("A number exceeds the limit of 1000 digits"));
+		BigInteger longest = BigInteger.TEN.pow(999);
+		assertThat(this.serializer.deserialize(this.serializer.serialize(longest), BigInteger.class))
+			.isEqualTo(longest);
+	}
+
+	private Object read(String json, Type type) {
 		return this.serializer.deserialize(json.getBytes(StandardCharsets.UTF_8), type);
 	}
 
@@ -83,7 +214,31 @@ class ChangedValuesTests {
 	record Untyped(Object content) {
 	}
 
+	static class Team {
+
+		public Set<Person> members;
+
+		public Person leader;
+
+	}
+
+	@JsonIdentityInfo(generator = ObjectIdGenerators.PropertyGenerator.class, property = "id")
+	static class Person {
+
+		public int id;
+
+	}
+
 	record Tags(Set<String> names) {
+	}
+
+	@SuppressWarnings("ArrayRecordComponent") // This record is never compared.
+	record Fields(int count, int[] counts, Map<Integer, String> byCount, Date date, Set<String> names,
+			@JsonTypeInfo(use = JsonTypeInfo.Id.NAME, property = "type", defaultImpl = Tags.class) Tags inner) {
+	}
+
+	record Formats(@JsonFormat(shape = Shape.NUMBER) Instant time, @JsonFormat(pattern = "yyyyMMdd") LocalDate date,
+			@JsonFormat(shape = Shape.STRING) long id, @JsonFormat(shape = Shape.NUMBER) List<Duration> pauses) {
 	}
 
 }

@@ -1,7 +1,9 @@
 package io.submarine.cluster.metadata;
 
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
+import java.util.UUID;
 import java.util.stream.Stream;
 
 import io.submarine.cluster.ConditionFailedException;
@@ -10,6 +12,7 @@ import io.submarine.cluster.ReadFailedException;
 import io.submarine.cluster.internal.client.StateMachineClient;
 import io.submarine.cluster.internal.client.feed.EventMessage;
 import io.submarine.cluster.internal.store.MetadataTemplates;
+import io.submarine.cluster.task.Task;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -159,6 +162,45 @@ class TransactionTests {
 					() -> this.metadata.commit(Transaction.create().thenPut("moved", 2).thenSend("nobody", "moved")))
 			.withMessageContainingAll("transaction", "operation 2", "'nobody'");
 		assertThat(this.metadata.get("moved", Integer.class)).contains(1);
+	}
+
+	@Test
+	void stepStoresTheContentThatItsValueHadWhenTheStepWasAdded() {
+		List<Integer> reused = new ArrayList<>(List.of(1));
+		byte[] bytes = { '1' };
+		Transaction transaction = Transaction.create().thenPut("r/1", reused).thenPut("r/2", bytes);
+		reused.set(0, 2);
+		bytes[0] = '2';
+		transaction.thenPut("r/3", reused).thenPut("r/4", bytes);
+		reused.clear();
+		this.metadata.commit(transaction);
+		assertThat(this.metadata.list("r/", Object.class).values()).containsExactly(List.of(1), 1, List.of(2), 2);
+	}
+
+	@Test
+	void commitFailsIfAnObjectThatItHasToSerializeItselfHasChanged() {
+		ClusterMetadataTemplate custom = MetadataTemplates.of(this.client,
+				new JsonMetadataSerializer(JsonMetadataSerializer.mapperBuilder().build()), Duration.ofSeconds(5));
+		Draft draft = new Draft();
+		List<Transaction> transactions = List.of(Transaction.create().thenPut("draft", draft),
+				Transaction.create().thenPublish(draft), Transaction.create().thenEnqueue(Task.of("print", draft)));
+		custom.commit(transactions.get(0));
+		draft.text = "second";
+		assertThat(transactions).allSatisfy((transaction) -> assertThatNotApplied(Reason.INVALID_REQUEST)
+			.isThrownBy(() -> custom.commit(transaction))
+			.withMessageContaining("was changed after it had been added"));
+		assertThat(custom.get("draft", Draft.class).orElseThrow().text).isEqualTo("first");
+	}
+
+	static class Draft {
+
+		public String text = "first";
+
+		/** A computed property does not count as a change. */
+		public String getNonce() {
+			return UUID.randomUUID().toString();
+		}
+
 	}
 
 }

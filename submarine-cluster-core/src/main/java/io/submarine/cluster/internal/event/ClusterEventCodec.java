@@ -56,13 +56,13 @@ final class ClusterEventCodec {
 	 */
 	ClusterEventCodec(Collection<Class<?>> types, JsonMapper mapper) {
 		types.forEach(this::register);
-		this.json = new CheckedJson(mapper.rebuild()
-			.disable(DeserializationFeature.FAIL_ON_UNKNOWN_PROPERTIES)
-			.deactivateDefaultTyping()
-			// This validator rejects all classes, even if a payload type is configured
-			// to use class names as JSON type IDs.
-			.polymorphicTypeValidator(BasicPolymorphicTypeValidator.builder().build())
-			.build());
+		this.json = new CheckedJson(mapper,
+				(builder) -> builder.disable(DeserializationFeature.FAIL_ON_UNKNOWN_PROPERTIES)
+					.deactivateDefaultTyping()
+					// This validator rejects all classes, even if a payload type is
+					// configured
+					// to use class names as JSON type IDs.
+					.polymorphicTypeValidator(BasicPolymorphicTypeValidator.builder().build()));
 	}
 
 	/**

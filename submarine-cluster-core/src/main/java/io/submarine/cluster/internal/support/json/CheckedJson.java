@@ -4,29 +4,30 @@ import java.io.IOException;
 import java.io.OutputStream;
 import java.lang.reflect.Type;
 import java.math.BigDecimal;
-import java.time.Duration;
-import java.time.LocalDate;
-import java.time.temporal.Temporal;
+import java.nio.ByteBuffer;
+import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Collection;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.concurrent.Semaphore;
+import java.util.function.Consumer;
 import java.util.function.UnaryOperator;
 
 import org.jspecify.annotations.Nullable;
 import tools.jackson.core.JacksonException;
+import tools.jackson.core.JsonGenerator;
 import tools.jackson.core.JsonParser;
 import tools.jackson.core.JsonToken;
 import tools.jackson.core.exc.InputCoercionException;
-import tools.jackson.core.util.ByteArrayBuilder;
 import tools.jackson.core.util.JsonParserDelegate;
 import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.ObjectWriter;
 import tools.jackson.databind.json.JsonMapper;
 import tools.jackson.databind.module.SimpleModule;
 
+import org.springframework.util.Assert;
 import org.springframework.util.ReflectionUtils;
 
 /**
@@ -36,7 +37,8 @@ import org.springframework.util.ReflectionUtils;
  * Jackson silently omits fields without a getter when writing, and skips properties
  * without a setter when reading. Checking each class once would not be sufficient,
  * because the classes that occur in a value can vary at runtime. Each value is therefore
- * deserialized again and compared with the original.
+ * deserialized again and compared with the original, unless {@link PlainValues} can prove
+ * that the two would be the same.
  */
 public final class CheckedJson {
 
@@ -53,10 +55,31 @@ public final class CheckedJson {
 
 	private final JsonMapper mapper;
 
+	private final ShortNumbers numbers;
+
+	private final @Nullable PlainValues plain;
+
 	public CheckedJson(JsonMapper mapper) {
-		this.mapper = mapper.rebuild()
+		this(mapper, UnaryOperator.identity());
+	}
+
+	/**
+	 * Uses a copy of the mapper with further settings.
+	 * @param settings must affect only unknown properties and type IDs, which plain
+	 * values do not have
+	 */
+	public CheckedJson(JsonMapper mapper, UnaryOperator<JsonMapper.Builder> settings) {
+		this.numbers = new ShortNumbers(mapper.tokenStreamFactory().streamReadConstraints().getMaxNumberLength());
+		this.mapper = settings.apply(mapper.rebuild())
 			.addModule(new SimpleModule(StoredFields.class.getName()).setSerializerModifier(this.fields))
+			.addModule(new SimpleModule(ExactReads.class.getName()).setSerializerModifier(this.numbers)
+				.setDeserializerModifier(new ExactReads(mapper)))
 			.build();
+		this.plain = (mapper instanceof DefaultMapper) ? new PlainValues(this.mapper) : null;
+	}
+
+	public boolean hasDefaultMapper() {
+		return this.plain != null;
 	}
 
 	/**
@@ -69,9 +92,25 @@ public final class CheckedJson {
 	 * after deserialization
 	 */
 	public byte @Nullable [] write(Object value, @Nullable Type declared, int limit) {
+		byte[] json = writeUnchecked(value, declared, limit);
+		if (json == null || (this.plain != null && this.plain.isPlain(value, declared))) {
+			return json;
+		}
+		if (declared != null) {
+			check(value, json, declared, false);
+		}
+		else {
+			checkAsOwnClass(value, json);
+		}
+		return json;
+	}
+
+	/** Variant of {@link #write} that does not verify the JSON. */
+	public byte @Nullable [] writeUnchecked(Object value, @Nullable Type declared, int limit) {
 		BoundedOutput output = new BoundedOutput(limit);
-		try {
-			((declared != null) ? writerFor(declared) : this.mapper.writer()).writeValue(output, value);
+		ObjectWriter writer = (declared != null) ? writerFor(declared) : this.mapper.writer();
+		try (JsonGenerator generator = this.numbers.checking(writer.createGenerator(output))) {
+			writer.writeValue(generator, value);
 		}
 		catch (RuntimeException ex) {
 			if (output.size > limit) {
@@ -79,15 +118,28 @@ public final class CheckedJson {
 			}
 			throw ex;
 		}
-		byte[] json = output.bytes.toByteArray();
-		if (declared != null) {
-			check(value, json, declared, false);
+		return output.toByteArray();
+	}
+
+	/**
+	 * Returns whether an object still has the content with which the JSON was written.
+	 */
+	public boolean describes(byte[] json, Object value) {
+		try {
+			// A computed property can differ even if all fields are the same.
+			if (!Arrays.equals(json, writeUnchecked(value, null, MAX_BYTES))) {
+				checkAsOwnClass(value, json);
+			}
+			return true;
 		}
-		else if (!(value instanceof String || value instanceof Long || value instanceof Integer)) {
-			Class<?> type = typeToRead(value);
-			check(value, json, type, type.getTypeParameters().length > 0 || type == Object[].class);
+		catch (RuntimeException ex) {
+			return false;
 		}
-		return json;
+	}
+
+	private void checkAsOwnClass(Object value, byte[] json) {
+		Class<?> type = typeToRead(value);
+		check(value, json, type, type.getTypeParameters().length > 0 || type == Object[].class);
 	}
 
 	private ObjectWriter writerFor(Type type) {
@@ -111,17 +163,9 @@ public final class CheckedJson {
 		if (known == null || Arrays.equals(stored, writerFor(type).writeValueAsBytes(known))) {
 			return changed;
 		}
-		JsonNode before = tree(stored);
-		UnknownProperties unknown = unknownProperties(before, type);
-		if (unknown.isEmpty()) {
-			return changed;
-		}
-		JsonNode after = tree(changed);
-		new JsonMerge(unknown).merge(before, after);
-		byte[] merged = after.equals(before) ? stored : this.mapper.writeValueAsBytes(after);
 		// An object whose class has changed may read a property that it has inherited.
-		check(Objects.requireNonNull(read(changed, type)), merged, type, false);
-		return merged;
+		return merge(stored, changed, unknownProperties(tree(stored), type),
+				(merged) -> check(Objects.requireNonNull(read(changed, type)), merged, type, false));
 	}
 
 	/**
@@ -130,25 +174,28 @@ public final class CheckedJson {
 	 * @param rewrite deserializes a value with that serializer, and serializes the result
 	 */
 	public byte[] keepUnknown(byte[] stored, byte[] changed, UnaryOperator<byte[]> rewrite) {
-		JsonNode before;
-		JsonNode after;
 		UnknownProperties unknown;
 		try {
-			before = tree(stored);
-			after = tree(changed);
-			unknown = new UnknownProperties(before, (json) -> tree(rewrite.apply(this.mapper.writeValueAsBytes(json))));
+			tree(changed);
+			unknown = new UnknownProperties(tree(stored),
+					(json) -> tree(rewrite.apply(this.mapper.writeValueAsBytes(json))));
 		}
 		catch (RuntimeException ex) {
 			return changed;
 		}
+		return merge(stored, changed, unknown,
+				(merged) -> Assert.isTrue(tree(rewrite.apply(merged)).equals(tree(rewrite.apply(changed))),
+						"The serializer would read a different value if they were added."));
+	}
+
+	private byte[] merge(byte[] stored, byte[] changed, UnknownProperties unknown, Consumer<byte[]> check) {
 		if (unknown.isEmpty()) {
 			return changed;
 		}
-		new JsonMerge(unknown).merge(before, after);
-		byte[] merged = after.equals(before) ? stored : this.mapper.writeValueAsBytes(after);
-		if (!tree(rewrite.apply(merged)).equals(tree(rewrite.apply(changed)))) {
-			throw new IllegalArgumentException("The serializer would read a different value if they were added.");
-		}
+		JsonNode after = tree(changed);
+		new JsonMerge(unknown).merge(unknown.stored, after);
+		byte[] merged = after.equals(unknown.stored) ? stored : this.mapper.writeValueAsBytes(after);
+		check.accept(merged);
 		return merged;
 	}
 
@@ -216,12 +263,10 @@ public final class CheckedJson {
 	 */
 	public @Nullable Object readRelated(byte[] json, Type type) {
 		Object value = read(json, type);
-		if (value instanceof Number && json[0] == '"' && !value.toString().equals(read(json, String.class))) {
-			throw new IllegalArgumentException("The JSON is a string that would change if it were read as a number");
-		}
-		if ((value instanceof Temporal || value instanceof Duration) && isAnotherKindOfTime(json, value)) {
-			throw new IllegalArgumentException("The JSON is a number whose unit is unknown, or has more fields than a "
-					+ value.getClass().getSimpleName());
+		if (type instanceof Class<?> raw && raw.getTypeParameters().length > 0 && holdsOnlyObjects(value)) {
+			throw new IllegalArgumentException(
+					"The elements would be read as maps, because the requested type does not "
+							+ "name their class. Pass a ParameterizedTypeReference with the element type, which can be Object.");
 		}
 		if (value != null && !(value instanceof Map || value instanceof Collection || value instanceof JsonNode)
 				&& !StoredFields.isJdkClass(value.getClass()) && isUnrelated(json, type, value.getClass())) {
@@ -232,11 +277,15 @@ public final class CheckedJson {
 		return value;
 	}
 
-	/** Jackson reads a number as seconds, and a date with a time as that date. */
-	private boolean isAnotherKindOfTime(byte[] json, Object time) {
-		JsonNode stored = tree(json);
-		JsonNode written = tree(this.mapper.writeValueAsBytes(time));
-		return stored.isNumber() ? !written.isNumber() : time instanceof LocalDate && !stored.equals(written);
+	/**
+	 * Returns whether a collection or a map may have been written with elements of a
+	 * class. One with mixed elements was verified to survive without a type.
+	 */
+	private static boolean holdsOnlyObjects(@Nullable Object value) {
+		Collection<?> elements = (value instanceof Map<?, ?> map) ? map.values()
+				: (value instanceof Collection<?> collection) ? collection : List.of();
+		List<?> present = elements.stream().filter((one) -> one != null && !List.of().equals(one)).toList();
+		return !present.isEmpty() && present.stream().allMatch((one) -> one instanceof Map || holdsOnlyObjects(one));
 	}
 
 	private boolean isUnrelated(byte[] json, Type type, Class<?> actual) {
@@ -267,7 +316,10 @@ public final class CheckedJson {
 
 	private static final class BoundedOutput extends OutputStream {
 
-		private final ByteArrayBuilder bytes = new ByteArrayBuilder();
+		/**
+		 * The generator buffers its output, so a small value arrives as a single part.
+		 */
+		private final List<byte[]> parts = new ArrayList<>(1);
 
 		private final int limit;
 
@@ -288,7 +340,16 @@ public final class CheckedJson {
 			if (this.size > this.limit) {
 				throw new IOException("The JSON is too large");
 			}
-			this.bytes.write(source, offset, length);
+			this.parts.add(Arrays.copyOfRange(source, offset, offset + length));
+		}
+
+		byte[] toByteArray() {
+			if (this.parts.size() == 1) {
+				return this.parts.get(0);
+			}
+			ByteBuffer all = ByteBuffer.allocate((int) this.size);
+			this.parts.forEach(all::put);
+			return all.array();
 		}
 
 	}

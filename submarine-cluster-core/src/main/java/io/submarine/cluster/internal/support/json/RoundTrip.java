@@ -257,7 +257,7 @@ final class RoundTrip {
 				? "order. Declare it as a LinkedHashSet or a LinkedHashMap" : null;
 	}
 
-	private static boolean hasComparator(Object value) {
+	static boolean hasComparator(Object value) {
 		Comparator<?> order = (value instanceof SortedMap<?, ?> map) ? map.comparator()
 				: (value instanceof SortedSet<?> set) ? set.comparator()
 						: (value instanceof PriorityQueue<?> queue) ? queue.comparator()

@@ -52,8 +52,7 @@ final class StoredFields extends ValueSerializerModifier {
 			List<Field> stored = new ArrayList<>();
 
 			ReflectionUtils.doWithFields(type, stored::add,
-					(field) -> isState(field) && !ignored.contains(field.getName())
-							&& !isJdkClass(field.getDeclaringClass()) && field.trySetAccessible());
+					(field) -> isState(field) && !ignored.contains(field.getName()) && open(field));
 			this.fields.put(type, List.copyOf(stored));
 		}
 		return properties;
@@ -67,6 +66,11 @@ final class StoredFields extends ValueSerializerModifier {
 	static boolean isState(Field field) {
 		return !Modifier.isStatic(field.getModifiers()) && !Modifier.isTransient(field.getModifiers())
 				&& !field.getName().contains("$");
+	}
+
+	/** Makes a field of the application readable, and returns whether that is allowed. */
+	static boolean open(Field field) {
+		return !isJdkClass(field.getDeclaringClass()) && field.trySetAccessible();
 	}
 
 	static boolean isJdkClass(Class<?> type) {

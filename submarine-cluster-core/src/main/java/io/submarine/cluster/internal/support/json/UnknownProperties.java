@@ -28,7 +28,7 @@ final class UnknownProperties {
 
 	private static final String PROBE = "submarine-probe-7c1e";
 
-	private final JsonNode stored;
+	final JsonNode stored;
 
 	private final UnaryOperator<JsonNode> rewrite;
 
