@@ -1,7 +1,5 @@
 package io.submarine.cluster.internal.protocol;
 
-import java.util.function.Supplier;
-
 /**
  * Callback that receives the stream parts requested through a {@link StreamCall}. Its
  * methods are never called concurrently.
@@ -15,17 +13,6 @@ public interface StreamReceiver<T> {
 	 * @param part the page or chunk
 	 */
 	void onNext(T part);
-
-	/**
-	 * Called with the next part of the stream when that part may be shared with other
-	 * receivers.
-	 * @param part the page or chunk
-	 * @param encoded supplies the serialized part, for a receiver that forwards it; the
-	 * array is shared and must not be modified
-	 */
-	default void onNext(T part, Supplier<byte[]> encoded) {
-		onNext(part);
-	}
 
 	/**
 	 * Called when the stream has completed normally.

@@ -16,7 +16,6 @@ import io.grpc.Drainable;
 import io.grpc.KnownLength;
 import io.grpc.MethodDescriptor.Marshaller;
 import io.grpc.Status;
-import io.submarine.cluster.internal.protocol.Done;
 
 /**
  * A gRPC marshaller for protobuf messages. It does not check the size of incoming
@@ -42,19 +41,7 @@ public final class ProtoMarshaller<T extends MessageLite> implements Marshaller<
 
 	@Override
 	public InputStream stream(T value) {
-		return of(value);
-	}
-
-	static InputStream of(MessageLite message) {
-		return new MessageStream(NOTHING, message, false);
-	}
-
-	/**
-	 * Returns a stream that writes an already serialized message. The bytes are passed as
-	 * the prefix of an empty message, which adds nothing to the output.
-	 */
-	static InputStream of(byte[] encoded) {
-		return new MessageStream(encoded, Done.getDefaultInstance(), false);
+		return new MessageStream(NOTHING, value, false);
 	}
 
 	/**

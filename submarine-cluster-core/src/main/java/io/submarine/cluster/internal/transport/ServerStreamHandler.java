@@ -1,14 +1,11 @@
 package io.submarine.cluster.internal.transport;
 
-import java.io.InputStream;
 import java.util.function.BiFunction;
-import java.util.function.Supplier;
 
 import com.google.errorprone.annotations.concurrent.GuardedBy;
 import com.google.protobuf.MessageLite;
 import io.grpc.Metadata;
 import io.grpc.MethodDescriptor;
-import io.grpc.MethodDescriptor.Marshaller;
 import io.grpc.ServerCall;
 import io.grpc.ServerMethodDefinition;
 import io.grpc.Status;
@@ -26,10 +23,9 @@ import org.jspecify.annotations.Nullable;
  * @param <P> the type of one part of the response, which is a scan page or a change feed
  * chunk
  */
-final class ServerStreamHandler<Q, P extends MessageLite> extends RequestListener<Q, InputStream>
-		implements StreamReceiver<P> {
+final class ServerStreamHandler<Q, P extends MessageLite> extends RequestListener<Q, P> implements StreamReceiver<P> {
 
-	private final ServerCall<?, InputStream> call;
+	private final ServerCall<?, P> call;
 
 	private final BiFunction<Q, StreamReceiver<P>, StreamCall> service;
 
@@ -50,7 +46,7 @@ final class ServerStreamHandler<Q, P extends MessageLite> extends RequestListene
 	@GuardedBy("this")
 	private boolean requesting;
 
-	private ServerStreamHandler(ServerCall<?, InputStream> call, BiFunction<Q, StreamReceiver<P>, StreamCall> service) {
+	private ServerStreamHandler(ServerCall<?, P> call, BiFunction<Q, StreamReceiver<P>, StreamCall> service) {
 		super(call);
 		this.call = call;
 		this.service = service;
@@ -59,13 +55,11 @@ final class ServerStreamHandler<Q, P extends MessageLite> extends RequestListene
 
 	/**
 	 * Creates the server-side definition of a streaming method that is backed by the
-	 * given service. The response marshaller passes bytes through unchanged, because the
-	 * handler serializes the parts itself.
+	 * given service.
 	 */
 	static <Q, P extends MessageLite> ServerMethodDefinition<?, ?> of(MethodDescriptor<Q, P> method,
 			BiFunction<Q, StreamReceiver<P>, StreamCall> service) {
-		return RequestListener.method(method.toBuilder(method.getRequestMarshaller(), new Encoded()).build(),
-				(call, headers) -> new ServerStreamHandler<>(call, service));
+		return RequestListener.method(method, (call, headers) -> new ServerStreamHandler<>(call, service));
 	}
 
 	@Override
@@ -91,15 +85,6 @@ final class ServerStreamHandler<Q, P extends MessageLite> extends RequestListene
 
 	@Override
 	public void onNext(P part) {
-		send(ProtoMarshaller.of(part));
-	}
-
-	@Override
-	public void onNext(P part, Supplier<byte[]> encoded) {
-		send(ProtoMarshaller.of(encoded.get()));
-	}
-
-	private void send(InputStream part) {
 		synchronized (this) {
 			this.requested = false;
 			if (!isEnded()) {
@@ -144,21 +129,6 @@ final class ServerStreamHandler<Q, P extends MessageLite> extends RequestListene
 	private synchronized @Nullable StreamCall next() {
 		this.requesting = false;
 		return begin();
-	}
-
-	private static final class Encoded implements Marshaller<InputStream> {
-
-		@Override
-		public InputStream stream(InputStream part) {
-			return part;
-		}
-
-		@Override
-		public InputStream parse(InputStream stream) {
-			throw new UnsupportedOperationException(
-					"This server-side marshaller only serializes responses and cannot parse them");
-		}
-
 	}
 
 }

@@ -3,7 +3,6 @@ package io.submarine.cluster.internal.server.read;
 import java.util.concurrent.Executor;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicLong;
-import java.util.function.Supplier;
 
 import io.submarine.cluster.internal.protocol.LinkException;
 import io.submarine.cluster.internal.protocol.Refusal;
@@ -137,11 +136,6 @@ abstract class DemandStream<T> implements StreamCall {
 	void send(T part) {
 		this.demand.decrementAndGet();
 		this.receiver.onNext(part);
-	}
-
-	void send(T part, Supplier<byte[]> encoded) {
-		this.demand.decrementAndGet();
-		this.receiver.onNext(part, encoded);
 	}
 
 	void end() {

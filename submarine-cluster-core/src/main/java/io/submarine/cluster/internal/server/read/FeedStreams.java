@@ -212,12 +212,11 @@ final class FeedStreams {
 			if (state.revision() < this.position) {
 				return false;
 			}
-			SharedChunks.Shared shared = this.chunks.get(this.filter, this.position, () -> read(state));
-			FeedChunk chunk = shared.chunk();
+			FeedChunk chunk = this.chunks.get(this.filter, this.position, () -> read(state));
 			this.position = chunk.getReadTo() + 1;
 			if (chunk.getItemsCount() > 0 || chunk.hasGap() || isSilentForTooLong(state, chunk.getReadTo())) {
 				this.sentTo = chunk.getReadTo();
-				send(chunk, shared.encoded());
+				send(chunk);
 			}
 			return true;
 		}

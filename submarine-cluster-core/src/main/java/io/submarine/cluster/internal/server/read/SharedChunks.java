@@ -3,16 +3,15 @@ package io.submarine.cluster.internal.server.read;
 import java.util.concurrent.atomic.AtomicReferenceArray;
 import java.util.function.Supplier;
 
-import com.google.common.base.Suppliers;
 import com.google.protobuf.ByteString;
 import io.submarine.cluster.internal.protocol.FeedChunk;
 import org.jspecify.annotations.Nullable;
 
 /**
  * A cache of recently read change feed chunks. Readers with the same filter and position
- * receive the same chunk, so the chunk is read and encoded only once. A chunk that was
- * read from an older state remains valid, because the change feed is append-only. This
- * class is thread-safe.
+ * receive the same chunk, so the chunk is read only once. A chunk that was read from an
+ * older state remains valid, because the change feed is append-only. This class is
+ * thread-safe.
  */
 final class SharedChunks {
 
@@ -32,26 +31,20 @@ final class SharedChunks {
 	 * @param filter the cache key, which is equal for readers that select the same items
 	 * @param read reads the chunk, which must cover at least the given revision
 	 */
-	Shared get(ByteString filter, long position, Supplier<FeedChunk> read) {
+	FeedChunk get(ByteString filter, long position, Supplier<FeedChunk> read) {
 		int slot = Math.floorMod(filter.hashCode() + position, SLOTS);
 		Shared shared = this.slots.get(slot);
 		if (shared == null || shared.position != position || !shared.filter.equals(filter)) {
-			FeedChunk chunk = read.get();
-			shared = new Shared(filter, position, chunk, Suppliers.memoize(chunk::toByteArray)::get);
-			if (filter.size() + chunk.getSerializedSize() <= MAX_BYTES) {
+			shared = new Shared(filter, position, read.get());
+			if (filter.size() + shared.chunk.getSerializedSize() <= MAX_BYTES) {
 				this.slots.set(slot, shared);
 			}
 		}
-		return shared;
+		return shared.chunk;
 	}
 
-	/**
-	 * A cached chunk, together with the filter and the position for which it was read.
-	 *
-	 * @param encoded serializes the chunk once, when the first reader in another JVM
-	 * needs the bytes
-	 */
-	record Shared(ByteString filter, long position, FeedChunk chunk, Supplier<byte[]> encoded) {
+	/** A cached chunk, with the filter and the position for which it was read. */
+	private record Shared(ByteString filter, long position, FeedChunk chunk) {
 	}
 
 }

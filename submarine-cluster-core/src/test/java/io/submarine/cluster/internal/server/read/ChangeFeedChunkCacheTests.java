@@ -21,10 +21,10 @@ class ChangeFeedChunkCacheTests {
 	}
 
 	@Test
-	void batchOfChangesIsEncodedOnceForReadersWithTheSameFilterAndPosition() {
-		byte[] encoded = this.chunks.get(FILTER, 1, () -> chunk(1)).encoded().get();
-		assertThat(encoded).isEqualTo(chunk(1).toByteArray());
-		assertThat(this.chunks.get(FILTER, 1, () -> chunk(2)).encoded().get()).isSameAs(encoded);
+	void chunkIsReadOnceForReadersWithTheSameFilterAndPosition() {
+		FeedChunk first = chunk(1);
+		assertThat(this.chunks.get(FILTER, 1, () -> first)).isSameAs(first);
+		assertThat(this.chunks.get(FILTER, 1, () -> chunk(2))).isSameAs(first);
 	}
 
 	// The test uses more positions and filters than the cache has slots, so some of them
@@ -33,11 +33,11 @@ class ChangeFeedChunkCacheTests {
 	void chunkIsNotSharedBetweenDifferentFeedPositionsOrFilters() {
 		for (int i = 1; i <= 200; i++) {
 			FeedChunk own = chunk(i);
-			assertThat(this.chunks.get(FILTER, i, () -> own).chunk()).isSameAs(own);
+			assertThat(this.chunks.get(FILTER, i, () -> own)).isSameAs(own);
 		}
 		for (int i = 1; i <= 200; i++) {
 			FeedChunk own = chunk(i);
-			assertThat(this.chunks.get(ByteString.copyFromUtf8("filter " + i), 1, () -> own).chunk()).isSameAs(own);
+			assertThat(this.chunks.get(ByteString.copyFromUtf8("filter " + i), 1, () -> own)).isSameAs(own);
 		}
 	}
 
@@ -45,9 +45,9 @@ class ChangeFeedChunkCacheTests {
 	void chunkIsNotCachedIfTheChunkOrItsFilterIsLarge() {
 		FeedItem item = FeedItem.newBuilder().setPut(Entry.newBuilder().setValue(LARGE)).build();
 		this.chunks.get(FILTER, 1, () -> FeedChunk.newBuilder().addItems(item).build());
-		assertThat(this.chunks.get(FILTER, 1, () -> chunk(2)).chunk()).isEqualTo(chunk(2));
+		assertThat(this.chunks.get(FILTER, 1, () -> chunk(2))).isEqualTo(chunk(2));
 		this.chunks.get(LARGE, 1, () -> chunk(1));
-		assertThat(this.chunks.get(LARGE, 1, () -> chunk(2)).chunk()).isEqualTo(chunk(2));
+		assertThat(this.chunks.get(LARGE, 1, () -> chunk(2))).isEqualTo(chunk(2));
 	}
 
 }
