@@ -1,20 +1,18 @@
 package io.submarine.cluster.internal.server.storage;
 
+import java.io.FileNotFoundException;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 
-import com.alipay.sofa.jraft.entity.LocalFileMetaOutter.LocalFileMeta;
 import com.alipay.sofa.jraft.error.RetryAgainException;
 import com.alipay.sofa.jraft.option.RaftOptions;
 import com.alipay.sofa.jraft.storage.FileService;
 import com.alipay.sofa.jraft.storage.SnapshotThrottle;
-import com.alipay.sofa.jraft.storage.snapshot.local.LocalSnapshotMetaTable;
+import com.alipay.sofa.jraft.storage.io.LocalDirReader;
 import com.alipay.sofa.jraft.storage.snapshot.local.LocalSnapshotReader;
 import com.alipay.sofa.jraft.storage.snapshot.local.LocalSnapshotStorage;
-import com.alipay.sofa.jraft.storage.snapshot.local.SnapshotFileReader;
 import com.alipay.sofa.jraft.util.ByteBufferCollector;
 import com.alipay.sofa.jraft.util.Endpoint;
-import com.google.protobuf.Message;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -28,7 +26,7 @@ final class ChunkedSnapshotReader extends LocalSnapshotReader {
 
 	private final @Nullable Endpoint address;
 
-	private final RaftOptions options;
+	private final int maxChunkBytes;
 
 	/** The ID under which followers download the files, or 0 if they were not offered. */
 	private volatile long readerId;
@@ -38,28 +36,13 @@ final class ChunkedSnapshotReader extends LocalSnapshotReader {
 		super(storage, throttle, address, options, path);
 		this.throttle = throttle;
 		this.address = address;
-		this.options = options;
+		this.maxChunkBytes = options.getMaxByteCountPerRpc();
 	}
 
 	@Override
 	public String generateURIForCopy() {
 		if (this.readerId == 0) {
-			LocalSnapshotMetaTable listed = new LocalSnapshotMetaTable(this.options);
-			listed.setMeta(load());
-			listFiles().forEach((name) -> listed.addFile(name, (LocalFileMeta) getFileMeta(name)));
-			SnapshotFileReader files = new SnapshotFileReader(getPath(), this.throttle) {
-
-				@Override
-				protected int readFileWithMeta(ByteBufferCollector chunk, String name, Message meta, long offset,
-						long requested) throws IOException, RetryAgainException {
-					int size = (int) Math.min(requested, ChunkedSnapshotReader.this.options.getMaxByteCountPerRpc());
-					chunk.setBuffer(ByteBuffer.allocate(size));
-					return super.readFileWithMeta(chunk, name, meta, offset, size);
-				}
-
-			};
-			files.setMetaTable(listed);
-			this.readerId = FileService.getInstance().addReader(files);
+			this.readerId = FileService.getInstance().addReader(new Chunks());
 		}
 		return REMOTE_SNAPSHOT_URI_SCHEME + this.address + "/" + this.readerId;
 	}
@@ -70,6 +53,36 @@ final class ChunkedSnapshotReader extends LocalSnapshotReader {
 			FileService.getInstance().removeReader(this.readerId);
 		}
 		super.close();
+	}
+
+	private final class Chunks extends LocalDirReader {
+
+		Chunks() {
+			super(ChunkedSnapshotReader.this.getPath());
+		}
+
+		@Override
+		public int readFile(ByteBufferCollector chunk, String name, long offset, long requested)
+				throws IOException, RetryAgainException {
+			if (name.equals(JRAFT_SNAPSHOT_META_FILE)) {
+				chunk.put(SnapshotManifest.encodeDescription(load(), listFiles()));
+				return EOF;
+			}
+			// The name comes from another server, which may read nothing but the
+			// snapshot.
+			if (!listFiles().contains(name)) {
+				throw new FileNotFoundException(name + " is not part of the snapshot");
+			}
+			SnapshotThrottle limit = ChunkedSnapshotReader.this.throttle;
+			long wanted = Math.min(requested, ChunkedSnapshotReader.this.maxChunkBytes);
+			int size = Math.toIntExact((limit != null) ? limit.throttledByThroughput(wanted) : wanted);
+			if (size == 0) {
+				throw new RetryAgainException("the transfer of the snapshot is throttled");
+			}
+			chunk.setBuffer(ByteBuffer.allocate(size));
+			return super.readFile(chunk, name, offset, size);
+		}
+
 	}
 
 }

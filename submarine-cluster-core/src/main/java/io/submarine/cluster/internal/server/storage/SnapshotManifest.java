@@ -52,16 +52,21 @@ record SnapshotManifest(long dataSet, SnapshotMeta description, long stateChecks
 	 * JRaft's own code fails if a virus scanner opens the new file before it is renamed.
 	 */
 	static void writeDescription(Path folder, SnapshotMeta description, Collection<String> files) throws IOException {
+		byte[] name = LocalSnapshotPbMeta.getDescriptor().getFullName().getBytes(StandardCharsets.UTF_8);
+		byte[] message = encodeDescription(description, files);
+		byte[] content = new byte[2 * Integer.BYTES + name.length + message.length];
+		ByteBuffer.wrap(content).putInt(name.length).put(name).putInt(message.length).put(message);
+		DurableFile.write(folder.resolve(Snapshot.JRAFT_SNAPSHOT_META_FILE), content);
+	}
+
+	/** Returns JRaft's metadata in the form in which a follower downloads it. */
+	static byte[] encodeDescription(SnapshotMeta description, Collection<String> files) {
 		LocalSnapshotPbMeta.Builder stored = LocalSnapshotPbMeta.newBuilder().setMeta(description);
 		for (String file : files) {
 			stored.addFiles(
 					LocalSnapshotPbMeta.File.newBuilder().setName(file).setMeta(LocalFileMeta.getDefaultInstance()));
 		}
-		byte[] name = LocalSnapshotPbMeta.getDescriptor().getFullName().getBytes(StandardCharsets.UTF_8);
-		byte[] message = stored.build().toByteArray();
-		byte[] content = new byte[2 * Integer.BYTES + name.length + message.length];
-		ByteBuffer.wrap(content).putInt(name.length).put(name).putInt(message.length).put(message);
-		DurableFile.write(folder.resolve(Snapshot.JRAFT_SNAPSHOT_META_FILE), content);
+		return stored.build().toByteArray();
 	}
 
 	/**
