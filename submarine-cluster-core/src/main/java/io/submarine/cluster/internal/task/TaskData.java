@@ -7,17 +7,16 @@ import java.util.concurrent.ConcurrentHashMap;
 
 import com.fasterxml.jackson.annotation.JsonIgnoreProperties;
 import com.google.protobuf.ByteString;
-import io.submarine.cluster.NotAppliedException;
+import tools.jackson.databind.type.TypeFactory;
+
 import io.submarine.cluster.NotAppliedException.Reason;
+import io.submarine.cluster.NotAppliedException;
 import io.submarine.cluster.ReadFailedException;
 import io.submarine.cluster.internal.protocol.RequestLimits;
-import io.submarine.cluster.internal.protocol.TaskKeys;
 import io.submarine.cluster.internal.protocol.StoredTask;
+import io.submarine.cluster.internal.protocol.TaskKeys;
 import io.submarine.cluster.metadata.MetadataSerializer;
 import io.submarine.cluster.task.Task;
-
-import org.springframework.core.ResolvableType;
-import org.springframework.core.annotation.AnnotationUtils;
 
 /**
  * Converts the data of tasks, and verifies that a handler receives all of that data.
@@ -28,7 +27,7 @@ public final class TaskData {
 	private final MetadataSerializer serializer;
 
 	/** The parameter types of this instance's handlers, by task type. */
-	private final Map<String, ResolvableType> parameters = new ConcurrentHashMap<>();
+	private final Map<String, Type> parameters = new ConcurrentHashMap<>();
 
 	TaskData(MetadataSerializer serializer) {
 		this.serializer = serializer;
@@ -36,7 +35,7 @@ public final class TaskData {
 
 	/** Announces as which Java type this instance reads the data of a task type. */
 	public void declare(String type, Type parameter) {
-		this.parameters.put(type, ResolvableType.forType(parameter));
+		this.parameters.put(type, parameter);
 	}
 
 	ByteString write(String type, Task task) {
@@ -66,9 +65,10 @@ public final class TaskData {
 	 * handler would miss the fields of a subclass.
 	 */
 	private byte[] serialize(String type, Object data) {
-		ResolvableType parameter = this.parameters.getOrDefault(type, ResolvableType.NONE);
-		return (parameter.toClass() != Object.class && parameter.toClass().isInstance(data))
-				? this.serializer.serialize(data, parameter.getType()) : this.serializer.serialize(data);
+		Type parameter = this.parameters.getOrDefault(type, Object.class);
+		Class<?> raw = TypeFactory.rawClass(parameter);
+		return (raw != Object.class && raw.isInstance(data)) ? this.serializer.serialize(data, parameter)
+				: this.serializer.serialize(data);
 	}
 
 	Object read(StoredTask task, Type type) {
@@ -93,8 +93,7 @@ public final class TaskData {
 	 */
 	public Object readWhole(StoredTask task, Type type) {
 		Object value = read(task, type);
-		JsonIgnoreProperties tolerance = AnnotationUtils.findAnnotation(ResolvableType.forType(type).toClass(),
-				JsonIgnoreProperties.class);
+		JsonIgnoreProperties tolerance = TypeFactory.rawClass(type).getAnnotation(JsonIgnoreProperties.class);
 		if (type == byte[].class || (tolerance != null && tolerance.ignoreUnknown())) {
 			return value;
 		}

@@ -83,7 +83,7 @@ public final class TaskEngine {
 	/**
 	 * Starts a task that this instance has stored, if it has a handler and a free slot.
 	 */
-	void stored(TaskKey task) {
+	public void stored(TaskKey task) {
 		this.loop.execute(() -> this.worker.stored(task));
 	}
 

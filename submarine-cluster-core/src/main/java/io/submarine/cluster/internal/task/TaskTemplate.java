@@ -30,6 +30,7 @@ import io.submarine.cluster.internal.protocol.TaskQuery;
 import io.submarine.cluster.internal.protocol.TaskReply;
 import io.submarine.cluster.internal.protocol.TaskSelection;
 import io.submarine.cluster.internal.protocol.TaskView;
+import io.submarine.cluster.internal.support.caller.AfterCommit;
 import io.submarine.cluster.internal.support.caller.CallingThread;
 import io.submarine.cluster.internal.support.caller.ReactiveTransactions;
 import io.submarine.cluster.job.JobSchedule;
@@ -192,6 +193,7 @@ public final class TaskTemplate implements ClusterTasks {
 			checkQuota(edit);
 			this.observed.store(edit.toBuilder().setCommitted(true).build(),
 					(traced) -> present.add(Outbox.Kind.TASK, Operation.newBuilder().setTaskEdit(traced).build()));
+			AfterCommit.addOnce(new Relayed(this.engine, TaskKeys.handlerOf(edit.getKey())));
 		}
 		else if (this.outbox != null && CallingThread.isInWritableTransaction()) {
 			throw invalid("The change of " + TaskKeys.describe(edit.getKey()) + " cannot be part of the current "
@@ -313,6 +315,22 @@ public final class TaskTemplate implements ClusterTasks {
 	/** Reads the counts of all types and the usage of the quota, without blocking. */
 	public CompletableFuture<TaskReply> types() {
 		return this.calls.query("count tasks", TaskQuery.newBuilder().setTypes(true), Query.Consistency.LOCAL);
+	}
+
+	/** Tells this instance's worker about tasks that the outbox has just relayed. */
+	private record Relayed(TaskEngine engine, TaskKey handler) implements AfterCommit.Action {
+
+		@Override
+		public boolean committed(boolean mayBlock) {
+			this.engine.stored(this.handler);
+			return true;
+		}
+
+		@Override
+		public void outcomeUnknown() {
+			// If the tasks exist, the cluster signals them.
+		}
+
 	}
 
 }
