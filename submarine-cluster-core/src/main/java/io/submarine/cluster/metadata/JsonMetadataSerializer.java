@@ -31,8 +31,7 @@ import tools.jackson.databind.json.JsonMapper;
  * accepts no larger value or message. Deserialization fails if the requested class has
  * none of the properties of a JSON object, or if it would change a part of the value, as
  * when "007" is read as a number, a number as a time, a date and time as a date, or a
- * list with duplicates as a set. A collection or a map of objects cannot be read as a raw
- * type such as {@code List.class}. An untyped decimal number is read as a {@code Double},
+ * list with duplicates as a set. An untyped decimal number is read as a {@code Double},
  * or as a {@code BigDecimal} if a {@code Double} would change its digits.
  */
 public final class JsonMetadataSerializer implements MetadataSerializer {

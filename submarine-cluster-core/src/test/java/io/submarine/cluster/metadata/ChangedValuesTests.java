@@ -174,13 +174,9 @@ class ChangedValuesTests {
 	}
 
 	@Test
-	void elementsOfAClassAreNotReadAsMapsUnlessTheCallerAsksForObjects() {
-		Map.of("[{\"a\":1}]", List.class, "[[],[{\"a\":1}]]", List.class, "{\"key\":{\"a\":1}}", Map.class)
-			.forEach((json, raw) -> assertThatIllegalArgumentException().isThrownBy(() -> read(json, raw))
-				.withMessageContaining("ParameterizedTypeReference"));
-		assertThat(read("[{\"a\":1}]", ResolvableType.forClassWithGenerics(List.class, Object.class).getType()))
-			.isEqualTo(List.of(Map.of("a", 1)));
-		assertThat(read("[\"a\",{\"a\":1}]", List.class)).isEqualTo(List.of("a", Map.of("a", 1)));
+	void untypedListsAndMapsOfMapsAreReadWithRawTypes() {
+		assertThat(read("[{\"a\":1}]", List.class)).isEqualTo(List.of(Map.of("a", 1)));
+		assertThat(read("{\"key\":{\"a\":1}}", Map.class)).isEqualTo(Map.of("key", Map.of("a", 1)));
 	}
 
 	@Test

@@ -263,11 +263,6 @@ public final class CheckedJson {
 	 */
 	public @Nullable Object readRelated(byte[] json, Type type) {
 		Object value = read(json, type);
-		if (type instanceof Class<?> raw && raw.getTypeParameters().length > 0 && holdsOnlyObjects(value)) {
-			throw new IllegalArgumentException(
-					"The elements would be read as maps, because the requested type does not "
-							+ "name their class. Pass a ParameterizedTypeReference with the element type, which can be Object.");
-		}
 		if (value != null && !(value instanceof Map || value instanceof Collection || value instanceof JsonNode)
 				&& !StoredFields.isJdkClass(value.getClass()) && isUnrelated(json, type, value.getClass())) {
 			throw new IllegalArgumentException(
@@ -275,17 +270,6 @@ public final class CheckedJson {
 						.formatted(value.getClass().getName()));
 		}
 		return value;
-	}
-
-	/**
-	 * Returns whether a collection or a map may have been written with elements of a
-	 * class. One with mixed elements was verified to survive without a type.
-	 */
-	private static boolean holdsOnlyObjects(@Nullable Object value) {
-		Collection<?> elements = (value instanceof Map<?, ?> map) ? map.values()
-				: (value instanceof Collection<?> collection) ? collection : List.of();
-		List<?> present = elements.stream().filter((one) -> one != null && !List.of().equals(one)).toList();
-		return !present.isEmpty() && present.stream().allMatch((one) -> one instanceof Map || holdsOnlyObjects(one));
 	}
 
 	private boolean isUnrelated(byte[] json, Type type, Class<?> actual) {
