@@ -19,7 +19,7 @@ import io.submarine.cluster.internal.support.concurrent.Loop;
 final class Announcer {
 
 	/** A caller that has a further write submits it within this time. */
-	private static final long PAUSE_NANOS = Duration.ofNanos(200_000).toNanos();
+	private static final long PAUSE_NANOS = Duration.ofMillis(1).toNanos();
 
 	private static final Logger logger = Loggers.get(Announcer.class);
 

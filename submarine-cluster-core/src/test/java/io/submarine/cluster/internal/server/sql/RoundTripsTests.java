@@ -48,14 +48,14 @@ class RoundTripsTests extends LogTestSupport {
 	}
 
 	@Test
-	void writesShareANotificationThatFollowsWithinAMillisecond() {
+	void writesShareANotificationThatFollowsWithinTwoMilliseconds() {
 		await(this.first.put("k"));
-		this.time.advance(Duration.ofMillis(1));
+		this.time.advance(Duration.ofMillis(2));
 		long before = this.first.store.announcements();
 		for (int i = 0; i < 5; i++) {
 			await(this.first.put("k" + i));
 		}
-		this.time.advance(Duration.ofMillis(1));
+		this.time.advance(Duration.ofMillis(2));
 		assertThat(this.first.store.announcements()).isEqualTo(before + 1);
 	}
 
