@@ -38,6 +38,8 @@ CREATE TABLE IF NOT EXISTS submarine_outbox (
 
 -- Returns the next index of the log. As a volatile function, it sees the rows that were committed while its caller
 -- waited for its advisory lock. The arguments are the name, the index and tag of a known row, and the writer.
-CREATE OR REPLACE FUNCTION submarine_next(VARCHAR, BIGINT, BIGINT, BIGINT) RETURNS BIGINT LANGUAGE sql VOLATILE AS '
-	SELECT MAX(idx + 1) FROM submarine_log WHERE name = $1 AND idx >= $2
-	HAVING SUM(CASE WHEN idx = $2 AND tag = $3 THEN 1 WHEN writer = $4 THEN 2 ELSE 0 END) = 1';
+-- Unlike an SQL function, it keeps its plan, which must still use the index after the log has grown.
+CREATE OR REPLACE FUNCTION submarine_next(VARCHAR, BIGINT, BIGINT, BIGINT) RETURNS BIGINT
+LANGUAGE plpgsql VOLATILE SET enable_seqscan = off AS '
+	BEGIN RETURN (SELECT MAX(idx + 1) FROM submarine_log WHERE name = $1 AND idx >= $2
+	HAVING SUM(CASE WHEN idx = $2 AND tag = $3 THEN 1 WHEN writer = $4 THEN 2 ELSE 0 END) = 1); END';

@@ -104,7 +104,8 @@ record Schema(String file, String url) {
 		if (isPostgres()) {
 			Postgres.checkBeforeCreation(statements, cluster);
 		}
-		String[] ddl = read().replaceAll("(?m)^--.*$", "").split(";", -1);
+		// The function comes last, and its body contains a semicolon.
+		String[] ddl = read().replaceAll("(?m)^--.*$", "").split(";", TABLES.size() + 1);
 		for (int i = 0; i < TABLES.size() + (isPostgres() ? 1 : 0); i++) {
 			try {
 				statements.execute(ddl[i].strip());
