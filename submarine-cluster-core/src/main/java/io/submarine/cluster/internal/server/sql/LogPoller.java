@@ -58,24 +58,29 @@ final class LogPoller implements ReadIndexSource {
 
 	private volatile long polledNanos;
 
-	LogPoller(LogFollower follower, LogAppender appender, Instances instances, LogStore store, LogThreads threads) {
+	/**
+	 * Creates a poller.
+	 * @param ticker the ticker that calls {@link #tick} on the given loop
+	 */
+	LogPoller(LogFollower follower, LogAppender appender, Instances instances, LogStore store, Loop loop,
+			Ticker ticker) {
 		this.follower = follower;
 		this.appender = appender;
 		this.instances = instances;
 		this.store = store;
-		this.loop = threads.reader();
-		this.ticker = threads.polls();
+		this.loop = loop;
+		this.ticker = ticker;
 		this.hurriedNanos = this.loop.clock().nanoTime() - HURRY_NANOS;
 		this.polledNanos = this.hurriedNanos;
 	}
 
 	/**
 	 * Returns the minimum time between two notifications, and between the polls that they
-	 * cause. It grows by a millisecond with each further listener, because all of them
+	 * cause. It grows by two milliseconds with each further listener, because all of them
 	 * query the same database.
 	 */
 	static long spacingNanos(Instances instances) {
-		return Math.min(MIN_INTERVAL_NANOS, TimeUnit.MILLISECONDS.toNanos(instances.count() - 2L));
+		return Math.min(MIN_INTERVAL_NANOS, TimeUnit.MILLISECONDS.toNanos(2L * (instances.count() - 2)));
 	}
 
 	/** Polls soon, because an instance has announced a row. */

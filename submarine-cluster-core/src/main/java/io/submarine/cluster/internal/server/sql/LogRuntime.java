@@ -115,7 +115,8 @@ final class LogRuntime implements LogFollower.Listener, LogAppender.Host {
 				clock);
 		this.appender = new LogAppender(context.store(), this.follower, writer, this, this.end, threads.writer(),
 				random);
-		this.poller = new LogPoller(this.follower, this.appender, this.instances, context.store(), threads);
+		this.poller = new LogPoller(this.follower, this.appender, this.instances, context.store(), threads.reader(),
+				threads.polls());
 		this.announcer = new Announcer(context.store(), this.instances, threads.writer());
 		this.commits = new GroupCommit(settings.writes(), threads.timer(),
 				new CommandWriter(this.appender, this.replica, instrumentation));
