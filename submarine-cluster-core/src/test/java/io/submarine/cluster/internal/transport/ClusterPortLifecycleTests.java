@@ -249,7 +249,7 @@ class ClusterPortLifecycleTests {
 		// The interceptors are requested while the connection is being created.
 		willAnswer((call) -> {
 			closing.start();
-			Loopback.soon().until(() -> !closing.isAlive() || closing.getState() == Thread.State.WAITING);
+			Loopback.soon().until(() -> !closing.isAlive() || closing.getState() == Thread.State.BLOCKED);
 			assertThat(port.nextLoop().isShuttingDown()).isFalse();
 			return List.of();
 		}).willCallRealMethod().given(settings).interceptors();
