@@ -40,17 +40,30 @@ class EventsDuringStartupTests {
 		}
 	}
 
+	@Test
+	void listenerOfTheInstanceThatCreatesTheClusterGetsNoGap() {
+		var context = this.instances.start(Listener.class);
+		context.getBean(ClusterEventPublisher.class).publish(new Price(3));
+		List<Object> seen = context.getBean(Listener.class).seen;
+		await().until(() -> seen.contains(new Price(3)));
+		assertThat(seen).containsExactly(new Price(3));
+	}
+
 	@ClusterEventType("startup-price")
 	record Price(int value) {
 	}
 
-	static class Prices {
-
-		final List<Object> seen = new CopyOnWriteArrayList<>();
+	static class Prices extends Listener {
 
 		Prices() {
 			otherInstance.get().publish(new Price(2));
 		}
+
+	}
+
+	static class Listener {
+
+		final List<Object> seen = new CopyOnWriteArrayList<>();
 
 		@ClusterEventListener
 		void onPrice(Price price) {

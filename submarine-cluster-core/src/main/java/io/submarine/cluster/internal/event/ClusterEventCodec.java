@@ -59,9 +59,8 @@ final class ClusterEventCodec {
 		this.json = new CheckedJson(mapper,
 				(builder) -> builder.disable(DeserializationFeature.FAIL_ON_UNKNOWN_PROPERTIES)
 					.deactivateDefaultTyping()
-					// This validator rejects all classes, even if a payload type is
-					// configured
-					// to use class names as JSON type IDs.
+					// This validator rejects all classes, even if a payload type
+					// uses class names as JSON type IDs.
 					.polymorphicTypeValidator(BasicPolymorphicTypeValidator.builder().build()));
 	}
 

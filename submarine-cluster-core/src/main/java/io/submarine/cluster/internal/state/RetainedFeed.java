@@ -31,9 +31,11 @@ import org.pcollections.TreePMap;
  * @param trimmedTo the highest revision that is no longer retained
  * @param last the latest revision, whether or not its item is retained
  * @param bytes the total encoded size of the retained items
+ * @param complete whether the change feed is known to have all items since its history
+ * began. This is not replicated
  */
 record RetainedFeed(TreePMap<Long, FeedBlock> full, FeedBlock.Open tail, long start, long end, long trimmedTo,
-		long last, long bytes) {
+		long last, long bytes, boolean complete) {
 
 	/**
 	 * The maximum number of items that one read scans. This bounds the work for a reader
@@ -55,7 +57,14 @@ record RetainedFeed(TreePMap<Long, FeedBlock> full, FeedBlock.Open tail, long st
 	 * Returns an empty change feed whose first item will follow the given revision.
 	 */
 	static RetainedFeed after(long revision) {
-		return new RetainedFeed(TreePMap.empty(), new FeedBlock.Open(), revision, revision, revision, revision, 0);
+		return new RetainedFeed(TreePMap.empty(), new FeedBlock.Open(), revision, revision, revision, revision, 0,
+				true);
+	}
+
+	/** A snapshot does not record whether items were trimmed before it was written. */
+	RetainedFeed possiblyTrimmed() {
+		return new RetainedFeed(this.full, this.tail, this.start, this.end, this.trimmedTo, this.last, this.bytes,
+				false);
 	}
 
 	long size() {
@@ -104,15 +113,18 @@ record RetainedFeed(TreePMap<Long, FeedBlock> full, FeedBlock.Open tail, long st
 
 	/**
 	 * Returns the revision from which a reader gets all items of the given log time or
-	 * later. If that time precedes all retained items, the result is 1, so that the
-	 * reader is told about any trimmed items.
+	 * later. If trimmed items may belong to them, the result is 1, so that the reader is
+	 * told about a gap.
 	 */
 	long since(long millis) {
 		long position = this.end;
 		while (position > this.start && get(position).getTimeMillis() >= millis) {
 			position--;
 		}
-		return (position == this.end) ? this.last + 1 : (position == this.start) ? 1 : revision(position) + 1;
+		if (position == this.end) {
+			return this.last + 1;
+		}
+		return (position > this.start) ? revision(position) + 1 : this.complete ? this.trimmedTo + 1 : 1;
 	}
 
 	boolean lacks(long revision) {
@@ -151,7 +163,7 @@ record RetainedFeed(TreePMap<Long, FeedBlock> full, FeedBlock.Open tail, long st
 			size += item.getSerializedSize();
 		}
 		long revision = items.get(items.size() - 1).getRevision();
-		return new RetainedFeed(blocks, open, this.start, newest, this.trimmedTo, revision, size);
+		return new RetainedFeed(blocks, open, this.start, newest, this.trimmedTo, revision, size, this.complete);
 	}
 
 	private static TreePMap<Long, FeedBlock> pack(TreePMap<Long, FeedBlock> blocks, long newest) {
@@ -191,7 +203,7 @@ record RetainedFeed(TreePMap<Long, FeedBlock> full, FeedBlock.Open tail, long st
 		for (long index = begin >> SHIFT; index < (from + 1) >> SHIFT; index++) {
 			blocks = blocks.minus(index);
 		}
-		return new RetainedFeed(blocks, this.tail, from, this.end, revision, this.last, size);
+		return new RetainedFeed(blocks, this.tail, from, this.end, revision, this.last, size, false);
 	}
 
 	/**

@@ -252,7 +252,7 @@ public final class SnapshotReader {
 		long last = this.draft.feed.last();
 		check(item.getRevision() > last,
 				"revision " + item.getRevision() + " follows revision " + last + " in the change feed");
-		this.draft.feed = this.draft.feed.append(List.of(item));
+		this.draft.feed = this.draft.feed.append(List.of(item)).possiblyTrimmed();
 	}
 
 	private static void check(boolean holds, String otherwise) throws SnapshotFormatException {

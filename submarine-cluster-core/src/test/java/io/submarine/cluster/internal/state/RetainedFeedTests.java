@@ -106,6 +106,15 @@ class RetainedFeedTests {
 	}
 
 	@Test
+	void readerThatNeedsAllItemsGetsAGapOnlyIfSomeMayHaveBeenTrimmed() {
+		RetainedFeed feed = RetainedFeed.after(5_000).append(items(5_001, 5_010));
+		assertThat(feed.since(0)).isEqualTo(5_001);
+		assertThat(feed.trim(5, Long.MAX_VALUE).append(items(5_011, 5_012)).since(0)).isOne();
+		assertThat(feed.possiblyTrimmed().since(0)).isOne();
+		assertThat(feed.since(Long.MAX_VALUE)).isEqualTo(5_011);
+	}
+
+	@Test
 	void appendAndTrimReturnTheSameInstanceIfNothingChanges() {
 		RetainedFeed feed = RetainedFeed.after(0).append(items(1, 3));
 		assertThat(feed.append(List.of())).isSameAs(feed);
