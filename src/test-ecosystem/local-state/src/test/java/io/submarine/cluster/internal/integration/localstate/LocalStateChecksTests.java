@@ -12,7 +12,6 @@ import com.nimbusds.jose.jwk.gen.OctetSequenceKeyGenerator;
 import com.nimbusds.jose.jwk.source.ImmutableJWKSet;
 import com.nimbusds.jose.proc.SecurityContext;
 import io.github.resilience4j.ratelimiter.RateLimiterRegistry;
-import io.submarine.cluster.internal.support.concurrent.Scheduler;
 import jakarta.persistence.Cacheable;
 import jakarta.persistence.Entity;
 import jakarta.persistence.Id;
@@ -145,8 +144,7 @@ class LocalStateChecksTests {
 	void simpleStompBrokerIsReportedIfItIsNotBridgedToTheCluster() throws ReflectiveOperationException {
 		// This bean also exists if the bridge backs off because of a second broker.
 		Object connections = BeanUtils
-			.instantiateClass(Class.forName("io.submarine.cluster.internal.integration.stomp.StompConnections")
-				.getDeclaredConstructor(Scheduler.class), Scheduler.SYSTEM);
+			.instantiateClass(Class.forName("io.submarine.cluster.internal.integration.stomp.StompConnections"));
 		ExecutorSubscribableChannel channel = new ExecutorSubscribableChannel();
 		assertThat(inspect(connections, new SimpleBrokerMessageHandler(channel, channel, channel, List.of())))
 			.containsExactly("stomp-broker");
