@@ -75,8 +75,8 @@ final class Streams {
 	}
 
 	/**
-	 * Opens a stream of topic messages. It needs no position, because each server starts
-	 * with its buffered messages and the receiver discards duplicates.
+	 * Opens a stream of topic messages. It does not need a position, because each server
+	 * starts with its buffered messages and the receiver discards duplicates.
 	 */
 	StreamCall listen(long publisher, StreamReceiver<TopicBatch> receiver) {
 		return begin(new ResumedStream<>(this, receiver) {

@@ -24,7 +24,7 @@ final class Window {
 
 	private final int size;
 
-	/** The unanswered writes by request number. */
+	/** The writes that await a response, by request number. */
 	private final NavigableMap<Long, PendingWrite> writes = new TreeMap<>();
 
 	private long next = 1;

@@ -12,8 +12,8 @@
  * <li>Obtain the {@code LockLease}, which all tickets of this instance share.</li>
  * <li>Store the ticket. This takes one Raft log entry.</li>
  * <li>List the lock's tickets, as of the revision at which the ticket was stored or any
- * later revision. This needs no request if the reply has reported that the ticket is the
- * only one.</li>
+ * later revision. This does not need a request if the reply has reported that the ticket
+ * is the only one.</li>
  * <li>If older tickets exist, list the tickets again with a query that the Raft leader
  * delays until the preceding ticket is deleted, but only for a fraction of a second.</li>
  * <li>If older tickets remain, wait until the {@code TicketFeed} has reported the

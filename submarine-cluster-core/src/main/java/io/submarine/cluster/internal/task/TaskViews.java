@@ -33,7 +33,7 @@ public final class TaskViews {
 	}
 
 	/**
-	 * Returns whether a job is enabled, and its last run that has ended was a failure.
+	 * Returns whether a job is enabled, and its last finished run was a failure.
 	 */
 	public static boolean hasFailed(TaskView job) {
 		return !TaskKeys.isOff(job.getTask().getRecurrence().getSchedule()) && job.getTask()

@@ -60,8 +60,8 @@ public record Meters(MeterRegistry registry, Tags tags, @Nullable String unit) {
 	}
 
 	/**
-	 * Keeps meters for the current values of a tag, and removes those of former values,
-	 * which would otherwise add time series without a limit.
+	 * Keeps meters for the current values of a tag, and removes the meters of former
+	 * values, which would otherwise add time series without a limit.
 	 * @param names the prefix of the names of the meters
 	 * @param bound the values that have meters, which this method updates
 	 */

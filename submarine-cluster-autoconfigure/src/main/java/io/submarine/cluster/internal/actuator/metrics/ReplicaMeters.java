@@ -50,8 +50,8 @@ final class ReplicaMeters {
 	}
 
 	/**
-	 * Adds the missing meters, and removes those of types that have neither tasks nor
-	 * workers. This method is called for every write to the log, so it checks at most
+	 * Adds the missing meters, and removes the meters of types that have neither tasks
+	 * nor workers. This method is called for every write to the log, so it checks at most
 	 * once per second.
 	 */
 	void update() {

@@ -154,7 +154,7 @@ final class SharedBuckets {
 	/**
 	 * Returns the unfinished calls for a key. If there are none, the key becomes idle,
 	 * and its next call starts a round.
-	 * @param served the number of oldest calls that need no further round
+	 * @param served the number of oldest calls that do not need a further round
 	 */
 	private synchronized List<Call<?>> unfinished(String hash, int served) {
 		List<Call<?>> calls = Objects.requireNonNull(this.waiting.get(hash));

@@ -62,7 +62,7 @@ final class AttributeSerializer {
 		return serialize(name, value, true);
 	}
 
-	/** Returns bytes that are only compared, and therefore need no trial read. */
+	/** Returns bytes that are only compared, and therefore do not need a trial read. */
 	ByteString snapshot(String name, Object value) {
 		return serialize(name, value, false);
 	}

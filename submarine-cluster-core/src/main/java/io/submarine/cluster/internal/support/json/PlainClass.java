@@ -89,8 +89,7 @@ final class PlainClass {
 		Set<Field> all = new HashSet<>();
 		ReflectionUtils.doWithFields(type.getRawClass(), all::add, (field) -> !Modifier.isStatic(field.getModifiers()));
 		// The remaining properties are computed. A reader skips them, which could fail
-		// for
-		// other types, such as a number with too many digits.
+		// for other types, such as a number with too many digits.
 		boolean skippable = accessors.values()
 			.stream()
 			.allMatch((computed) -> computed.getRawType().isPrimitive() || computed.getRawType() == String.class);
@@ -124,7 +123,7 @@ final class PlainClass {
 					code.stream().flatMap((one) -> Stream.of(one.getParameters())))
 			.flatMap((some) -> some);
 		return elements.flatMap((element) -> Stream.of(element.getDeclaredAnnotations()))
-			// An annotation of the application can bundle those of Jackson.
+			// An annotation of the application can bundle Jackson's annotations.
 			.flatMap((one) -> Stream.concat(Stream.of(one), Stream.of(one.annotationType().getAnnotations())))
 			.map(Annotation::annotationType)
 			.noneMatch((annotation) -> INFLUENTIAL.matcher(annotation.getName()).lookingAt())
