@@ -13,8 +13,9 @@ import io.submarine.cluster.internal.support.concurrent.Loop;
 /**
  * Decides when the other instances are told about this instance's rows. Each notification
  * delays the next append, holds a server-wide lock, and makes all other instances poll.
- * Rows that follow each other closely therefore share a notification. This class must be
- * used on the loop of the appender.
+ * Rows that follow each other closely therefore share a notification. The first row after
+ * a pause does not wait for others, because its writer may be waiting for an answer. This
+ * class must be used on the loop of the appender.
  */
 final class Announcer {
 
@@ -31,7 +32,10 @@ final class Announcer {
 
 	private final AtomicBoolean scheduled = new AtomicBoolean();
 
-	private long writtenNanos;
+	/** The end of the last awaited row or notification. */
+	private long idleSinceNanos;
+
+	private long seriesEndNanos;
 
 	private long announcedNanos;
 
@@ -40,12 +44,15 @@ final class Announcer {
 		this.instances = instances;
 		this.loop = loop;
 		this.announcedNanos = loop.clock().nanoTime();
+		this.idleSinceNanos = this.announcedNanos;
 	}
 
-	void confirmed(AppliedRow row) {
+	void confirmed(AppliedRow row, long sentNanos) {
 		boolean awaited = row.state().revision() != row.before().revision() || row.content().getTopicItemsCount() > 0;
 		if (awaited && !this.instances.isAlone()) {
-			this.writtenNanos = this.loop.clock().nanoTime();
+			boolean inSeries = sentNanos - this.idleSinceNanos < PAUSE_NANOS;
+			this.idleSinceNanos = this.loop.clock().nanoTime();
+			this.seriesEndNanos = this.idleSinceNanos + (inSeries ? PAUSE_NANOS : 0);
 			this.loop.scheduleOnce(this.scheduled, this::announceIfDue, 0);
 		}
 	}
@@ -53,7 +60,7 @@ final class Announcer {
 	private void announceIfDue() {
 		long now = this.loop.clock().nanoTime();
 		long elapsed = now - this.announcedNanos;
-		long wanted = Math.max(LogPoller.spacingNanos(this.instances) - elapsed, this.writtenNanos + PAUSE_NANOS - now);
+		long wanted = Math.max(LogPoller.spacingNanos(this.instances) - elapsed, this.seriesEndNanos - now);
 		long delay = Math.min(wanted, LogPoller.MIN_INTERVAL_NANOS - elapsed);
 		if (delay > 0) {
 			this.loop.scheduleOnce(this.scheduled, this::announceIfDue, delay);
@@ -66,6 +73,7 @@ final class Announcer {
 		catch (LogStoreException ex) {
 			logger.debug("Failed to notify the other instances, which find the row with their next poll", ex);
 		}
+		this.idleSinceNanos = this.loop.clock().nanoTime();
 	}
 
 }

@@ -177,7 +177,7 @@ final class LogAppender {
 		this.confirmed = new Confirmed(row, sent);
 		this.trouble.succeeded();
 		this.backOff.succeeded();
-		this.host.confirmed(row);
+		this.host.confirmed(row, sent);
 		parts.forEach((part) -> part.onConfirmed().accept(row));
 	}
 
@@ -271,7 +271,7 @@ final class LogAppender {
 		InstanceReport report();
 
 		/** Called for each acknowledged row, before the callbacks of its parts. */
-		void confirmed(AppliedRow row);
+		void confirmed(AppliedRow row, long sentNanos);
 
 	}
 

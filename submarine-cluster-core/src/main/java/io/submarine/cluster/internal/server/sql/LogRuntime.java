@@ -233,9 +233,9 @@ final class LogRuntime implements LogFollower.Listener, LogAppender.Host {
 	}
 
 	@Override
-	public void confirmed(AppliedRow row) {
+	public void confirmed(AppliedRow row, long sentNanos) {
 		this.effects.countEvents(row.applied().replies());
-		this.announcer.confirmed(row);
+		this.announcer.confirmed(row, sentNanos);
 	}
 
 	/** Runs the periodic checks, and returns the nanoseconds until the next call. */

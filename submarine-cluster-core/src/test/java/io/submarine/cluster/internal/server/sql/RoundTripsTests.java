@@ -48,9 +48,20 @@ class RoundTripsTests extends LogTestSupport {
 	}
 
 	@Test
-	void writesShareANotificationThatFollowsWithinTwoMilliseconds() {
+	void writeAfterAPauseIsAnnouncedAtOnce() {
+		for (int i = 0; i < 3; i++) {
+			this.time.advance(Duration.ofMillis(3));
+			long before = this.first.store.announcements();
+			await(this.first.put("k" + i));
+			advance(0);
+			assertThat(this.first.store.announcements()).isEqualTo(before + 1);
+		}
+	}
+
+	@Test
+	void furtherWritesShareANotificationThatFollowsWithinTwoMilliseconds() {
 		await(this.first.put("k"));
-		this.time.advance(Duration.ofMillis(2));
+		advance(0);
 		long before = this.first.store.announcements();
 		for (int i = 0; i < 5; i++) {
 			await(this.first.put("k" + i));
