@@ -8,6 +8,8 @@ import java.util.WeakHashMap;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Consumer;
 
+import com.google.errorprone.annotations.concurrent.GuardedBy;
+
 /**
  * Tracks the open reactive transactions of this JVM. A reactive transaction is stored in
  * the subscriber's context, which an ordinary method cannot access. Such a method can
@@ -30,8 +32,9 @@ public final class ReactiveTransactions {
 
 	/**
 	 * The tasks to run after each transaction. The keys are weak, because Spring does not
-	 * report the end of a transaction whose commit is canceled. Guarded by itself.
+	 * report the end of a transaction whose commit is canceled.
 	 */
+	@GuardedBy("itself")
 	private static final Map<Object, Set<Consumer<Boolean>>> OPEN = new WeakHashMap<>();
 
 	private ReactiveTransactions() {
