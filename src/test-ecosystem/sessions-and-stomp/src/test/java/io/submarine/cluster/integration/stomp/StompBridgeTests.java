@@ -133,7 +133,7 @@ class StompBridgeTests {
 					+ "selector:headers.amount > 5 and headers.urgent and headers.tags[0] == 'tea'\n\n\0");
 			// The reply shows that the subscription has been registered.
 			tab.send("/app/tab");
-			tab.socket.next();
+			assertThat(tab.socket.next()).endsWith("Hello\0");
 		}
 		for (long amount : new long[] { 3, 10 }) {
 			SimpMessageHeaderAccessor headers = SimpMessageHeaderAccessor.create();
@@ -251,6 +251,7 @@ class StompBridgeTests {
 			assertThat(tab.socket.next()).isEqualTo(BrowserSocket.CLOSED);
 			this.tabs.remove(tab);
 		}
+		this.alice = new Tab(first, "alice");
 		assertReceivedOnlyBy(this.bob);
 	}
 
@@ -261,6 +262,7 @@ class StompBridgeTests {
 		assertThat(this.bob.socket.next()).startsWith("ERROR").contains("Messages were missed");
 		assertThat(this.bob.socket.next()).isEqualTo(BrowserSocket.CLOSED);
 		this.tabs.remove(this.bob);
+		this.bob = new Tab(third, "bob");
 		assertReceivedOnlyBy();
 	}
 
@@ -276,9 +278,11 @@ class StompBridgeTests {
 
 	/**
 	 * Proves that no further frame is on its way, by sending a message from each
-	 * instance. That message cannot overtake an earlier one.
+	 * instance. That message cannot overtake an earlier one. Each instance needs a tab,
+	 * because a message that no tab waits for could arrive during the next test.
 	 */
 	private void assertReceivedOnlyBy(Tab... receivers) throws InterruptedException {
+		assertThat(this.tabs).extracting((tab) -> tab.instance).contains(first, second, third);
 		for (Tab tab : receivers) {
 			assertThat(tab.socket.next()).contains("\n\nHello")
 				.containsPattern("destination:(/topic/chat|/user/queue/inbox)\n");
@@ -297,11 +301,14 @@ class StompBridgeTests {
 
 	private final class Tab {
 
+		private final ApplicationContext instance;
+
 		private final BrowserSocket socket;
 
 		private final String session;
 
 		Tab(ApplicationContext instance, String user) throws InterruptedException {
+			this.instance = instance;
 			this.socket = new BrowserSocket(instance, "/stomp", user);
 			StompBridgeTests.this.tabs.add(this);
 			this.socket.send("CONNECT\naccept-version:1.2\n\n\0");
