@@ -138,7 +138,8 @@ final class StoredBucket extends MutableBucketEntry {
 			.mapToObj((size) -> Bandwidth.builder().capacity(size).refillGreedy(1, Duration.ofSeconds(1)).build())
 			.toList();
 		state.setConfiguration(new BucketConfiguration(sizes));
-		state.reset();
+		// Stops at each capacity. The signature of reset differs between versions.
+		state.addTokens(Long.MAX_VALUE);
 		state.setConfiguration(limits);
 	}
 
