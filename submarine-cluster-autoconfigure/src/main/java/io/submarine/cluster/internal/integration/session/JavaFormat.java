@@ -27,8 +27,11 @@ import org.springframework.core.ConfigurableObjectInputStream;
  */
 record JavaFormat(@Nullable ClassLoader classLoader, @Nullable ObjectInputFilter filter) implements AttributeFormat {
 
-	/** Rejects an object graph before it overflows a stack of the default size. */
-	static final int MAX_DEPTH = 400;
+	/** Reading this many nested maps fills a stack of the default size. */
+	private static final int MAX_READ_DEPTH = 400;
+
+	/** Leaves half of the stack to the code that will read the attribute. */
+	static final int MAX_DEPTH = MAX_READ_DEPTH / 2;
 
 	static final int MAX_REFERENCES = 100_000;
 
@@ -65,7 +68,7 @@ record JavaFormat(@Nullable ClassLoader classLoader, @Nullable ObjectInputFilter
 			// limit or filter can reject the value.
 			if (verify && (output.hasUnusualClass || bytes.length >= MAX_DEPTH * MIN_BYTES_PER_LEVEL
 					|| this.filter != null || ObjectInputFilter.Config.getSerialFilter() != null)) {
-				read(bytes);
+				read(bytes, MAX_DEPTH);
 			}
 			return bytes;
 		}
@@ -73,11 +76,15 @@ record JavaFormat(@Nullable ClassLoader classLoader, @Nullable ObjectInputFilter
 
 	@Override
 	public @Nullable Object read(byte[] bytes) throws IOException, ClassNotFoundException {
+		return read(bytes, MAX_READ_DEPTH);
+	}
+
+	private @Nullable Object read(byte[] bytes, int maxDepth) throws IOException, ClassNotFoundException {
 		try (ObjectInputStream input = new ConfigurableObjectInputStream(new ByteArrayInputStream(bytes),
 				this.classLoader)) {
 			// A stream's filter replaces the JVM-wide filter unless the two are merged.
 			ObjectInputFilter global = input.getObjectInputFilter();
-			Limits limits = new Limits(bytes.length,
+			Limits limits = new Limits(bytes.length, maxDepth,
 					(this.filter != null) ? ObjectInputFilter.merge(this.filter, global) : global);
 			input.setObjectInputFilter(limits);
 			try {
@@ -118,6 +125,8 @@ record JavaFormat(@Nullable ClassLoader classLoader, @Nullable ObjectInputFilter
 
 		private final long maxElements;
 
+		private final int maxDepth;
+
 		private final @Nullable ObjectInputFilter configured;
 
 		/**
@@ -128,8 +137,9 @@ record JavaFormat(@Nullable ClassLoader classLoader, @Nullable ObjectInputFilter
 
 		private @Nullable String violation;
 
-		Limits(long bytes, @Nullable ObjectInputFilter configured) {
+		Limits(long bytes, int maxDepth, @Nullable ObjectInputFilter configured) {
 			this.maxElements = bytes * ARRAY_ELEMENTS_PER_BYTE + EXTRA_ARRAY_ELEMENTS;
+			this.maxDepth = maxDepth;
 			this.configured = configured;
 		}
 
@@ -140,8 +150,8 @@ record JavaFormat(@Nullable ClassLoader classLoader, @Nullable ObjectInputFilter
 				return reject("the arrays have %s elements, but the limit for an attribute of this size is %s"
 					.formatted(this.elements, this.maxElements));
 			}
-			if (info.depth() > MAX_DEPTH) {
-				return reject("the objects are nested more than %s levels deep".formatted(MAX_DEPTH));
+			if (info.depth() > this.maxDepth) {
+				return reject("the objects are nested more than %s levels deep".formatted(this.maxDepth));
 			}
 			if (info.references() > MAX_REFERENCES) {
 				return reject("the attribute contains more than %s object references".formatted(MAX_REFERENCES));

@@ -38,16 +38,23 @@ class AttributeSerializerTests {
 	void largeAndDeeplyNestedValuesCanBeSerializedAndDeserialized() {
 		Set<Integer> sparse = new HashSet<>(16, 0.01f);
 		IntStream.range(0, 40_000).forEach(sparse::add);
-		for (Object value : List.of(new byte[1_000_000], new Object[60_000], sparse, nest(390, Link::new),
-				nest(390, (inner) -> new HashMap<>(Map.of("key", inner))))) {
+		for (Object value : List.of(new byte[1_000_000], new Object[60_000], sparse, nest(195, Link::new),
+				nest(195, (inner) -> new HashMap<>(Map.of("key", inner))))) {
 			assertThat(this.serializer.deserialize("value", this.serializer.serialize("value", value)))
 				.hasSameClassAs(value);
 		}
 	}
 
 	@Test
+	void storedValueCanBeReadEvenIfItIsNestedTooDeeplyToBeSaved() throws Exception {
+		assertThat(this.format.read(SerializationUtils.serialize(nest(390, Link::new)))).isInstanceOf(Link.class);
+		assertThatIOException().isThrownBy(() -> this.format.read(SerializationUtils.serialize(nest(401, Link::new))))
+			.withMessageContaining("nested more than 400 levels");
+	}
+
+	@Test
 	void serializationRejectsValuesThatWouldFailToDeserialize() {
-		assertNotSaved(nest(JavaFormat.MAX_DEPTH + 1, Link::new), "nested more than 400 levels");
+		assertNotSaved(nest(JavaFormat.MAX_DEPTH + 1, Link::new), "nested more than 200 levels");
 		assertNotSaved(nest(100_000, Link::new), "StackOverflowError");
 		assertNotSaved(new ArrayList<>(Collections.nCopies(JavaFormat.MAX_REFERENCES + 1, "same")),
 				"more than 100000 object references");
