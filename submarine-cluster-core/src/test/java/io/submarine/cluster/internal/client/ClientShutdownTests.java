@@ -7,6 +7,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.Stream;
 
 import io.submarine.cluster.ClusterStatus;
@@ -45,10 +46,15 @@ import static org.mockito.Mockito.mock;
 
 class ClientShutdownTests {
 
+	private static final AtomicInteger CLUSTERS = new AtomicInteger();
+
+	/** Differs for each test, because a callback after shutdown leaves an idle thread. */
+	private final String cluster = "flock-%s-of-stops".formatted(CLUSTERS.incrementAndGet());
+
 	private final ScriptedServers servers = new ScriptedServers(3);
 
 	private final RoutedClusterClient client = new RoutedClusterClient(
-			ClientSettings.of("flock-of-stops", "m", this.servers.addresses()), this.servers, null);
+			ClientSettings.of(this.cluster, "m", this.servers.addresses()), this.servers, null);
 
 	@AfterEach
 	void stop() {
@@ -56,12 +62,12 @@ class ClientShutdownTests {
 		this.servers.close();
 	}
 
-	private static List<String> threads() {
+	private List<String> threads() {
 		return Thread.getAllStackTraces()
 			.keySet()
 			.stream()
 			.map(Thread::getName)
-			.filter((name) -> name.contains("flock-of-stops"))
+			.filter((name) -> name.contains(this.cluster))
 			.toList();
 	}
 
