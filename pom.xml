@@ -48,29 +48,27 @@
 	</modules>
 
 	<properties>
-		<java.version>17</java.version>
+		<java.version>25</java.version>
 		<maven.compiler.release>${java.version}</maven.compiler.release>
 		<project.build.sourceEncoding>UTF-8</project.build.sourceEncoding>
 		<project.build.outputTimestamp>2026-11-24T00:00:00Z</project.build.outputTimestamp>
-		<spring-boot.version>4.1.2</spring-boot.version>
+		<spring-boot.version>4.2.1</spring-boot.version>
 		<jraft.version>1.4.1</jraft.version>
 		<pcollections.version>5.0.0</pcollections.version>
 		<!-- The library is generated and compiled for this one: such code also runs with later versions, but not with earlier ones. -->
 		<oldest-protobuf.version>3.25.5</oldest-protobuf.version>
-		<protobuf-plugin.version>3.10.2</protobuf-plugin.version>
-		<bucket4j.version>8.19.0</bucket4j.version>
+		<protobuf-plugin.version>5.1.14</protobuf-plugin.version>
+		<bucket4j.version>8.24.0</bucket4j.version>
 		<bucket4j-starter.version>0.14.0</bucket4j-starter.version>
-		<shedlock.version>7.10.1</shedlock.version>
-		<!-- 5.1 requires Boot 4.2. -->
-		<spring-cloud-commons.version>5.0.5</spring-cloud-commons.version>
+		<shedlock.version>7.12.0</shedlock.version>
+		<spring-cloud-commons.version>5.1.1</spring-cloud-commons.version>
 		<archunit.version>1.5.1</archunit.version>
-		<!-- The newest of each that run on JDK 17. -->
-		<error-prone.version>2.42.0</error-prone.version>
-		<error-prone-annotations.version>2.50.0</error-prone-annotations.version>
-		<nullaway.version>0.13.1</nullaway.version>
-		<jacoco.version>0.8.15</jacoco.version>
-		<!-- Every warning but three kinds: the starter omits the jar of @GuardedBy, unclaimed annotations are normal, and nothing here is serialized by Java. -->
-		<compiler.lint>all,-classfile,-processing,-serial</compiler.lint>
+		<error-prone.version>2.54.0</error-prone.version>
+		<nullaway.version>0.14.4</nullaway.version>
+		<jacoco.version>0.8.16</jacoco.version>
+		<!-- Every warning but four kinds: the starter omits the jar of @GuardedBy, unclaimed annotations are normal, nothing here is serialized by Java,
+		     and constructors pass method references to their collaborators. -->
+		<compiler.lint>all,-classfile,-processing,-serial,-this-escape</compiler.lint>
 		<!-- For the JVMs of tests, which end before optimized code has paid for its compilation. Only Linux knows huge pages. -->
 		<argLine>-XX:TieredStopAtLevel=1 -XX:+UseSerialGC -XX:ReservedCodeCacheSize=128m -XX:MetaspaceSize=128m -XX:+IgnoreUnrecognizedVMOptions -XX:+UseTransparentHugePages</argLine>
 		<tests.timeout>5 m</tests.timeout>
@@ -188,7 +186,7 @@
 			<dependency>
 				<groupId>com.google.guava</groupId>
 				<artifactId>guava</artifactId>
-				<version>33.7.2-jre</version>
+				<version>33.8.0-jre</version>
 			</dependency>
 			<dependency>
 				<groupId>org.pcollections</groupId>
@@ -270,17 +268,17 @@
 				<plugin>
 					<groupId>org.apache.maven.plugins</groupId>
 					<artifactId>maven-enforcer-plugin</artifactId>
-					<version>3.6.3</version>
+					<version>3.8.0</version>
 				</plugin>
 				<plugin>
 					<groupId>io.spring.javaformat</groupId>
 					<artifactId>spring-javaformat-maven-plugin</artifactId>
-					<version>0.0.47</version>
+					<version>0.0.48</version>
 				</plugin>
 				<plugin>
 					<groupId>org.apache.maven.plugins</groupId>
 					<artifactId>maven-resources-plugin</artifactId>
-					<version>3.3.1</version>
+					<version>3.5.0</version>
 				</plugin>
 				<plugin>
 					<groupId>io.github.ascopes</groupId>
@@ -290,7 +288,7 @@
 				<plugin>
 					<groupId>org.apache.maven.plugins</groupId>
 					<artifactId>maven-compiler-plugin</artifactId>
-					<version>3.14.1</version>
+					<version>3.16.0</version>
 					<configuration>
 						<parameters>true</parameters>
 					</configuration>
@@ -298,7 +296,7 @@
 				<plugin>
 					<groupId>org.apache.maven.plugins</groupId>
 					<artifactId>maven-surefire-plugin</artifactId>
-					<version>3.5.4</version>
+					<version>3.7.0</version>
 					<configuration>
 						<trimStackTrace>false</trimStackTrace>
 						<!-- The output of each test class goes to target/surefire-reports/<class>-output.txt. -->
@@ -326,12 +324,12 @@
 				<plugin>
 					<groupId>org.apache.maven.plugins</groupId>
 					<artifactId>maven-jar-plugin</artifactId>
-					<version>3.4.2</version>
+					<version>3.5.1</version>
 				</plugin>
 				<plugin>
 					<groupId>org.apache.maven.plugins</groupId>
 					<artifactId>maven-deploy-plugin</artifactId>
-					<version>3.1.4</version>
+					<version>3.2.0</version>
 					<configuration>
 						<!-- A module that fails its checks must not leave half a release behind. -->
 						<deployAtEnd>true</deployAtEnd>
@@ -350,7 +348,7 @@
 				<plugin>
 					<groupId>org.apache.maven.plugins</groupId>
 					<artifactId>maven-antrun-plugin</artifactId>
-					<version>3.1.0</version>
+					<version>3.2.0</version>
 				</plugin>
 				<plugin>
 					<groupId>org.jacoco</groupId>
@@ -365,7 +363,7 @@
 				<plugin>
 					<groupId>org.apache.maven.plugins</groupId>
 					<artifactId>maven-dependency-plugin</artifactId>
-					<version>3.9.0</version>
+					<version>3.11.0</version>
 				</plugin>
 			</plugins>
 		</pluginManagement>
@@ -381,10 +379,10 @@
 						<configuration>
 							<rules>
 								<requireJavaVersion>
-									<version>[17,)</version>
+									<version>[25,)</version>
 								</requireJavaVersion>
 								<requireMavenVersion>
-									<version>[3.8.7,)</version>
+									<version>[3.10,)</version>
 								</requireMavenVersion>
 								<requireProperty>
 									<property>tests.slow-phase</property>
@@ -396,8 +394,9 @@
 									<excludes>
 										<!-- Boot manages it lower than gRPC asks for, and Boot's is what applications get. -->
 										<exclude>com.google.code.gson:gson</exclude>
-										<!-- Spring Boot also manages an older version than Spring Session declares. -->
+										<!-- Spring Boot also manages older versions than Spring Session and Liquibase declare. -->
 										<exclude>commons-logging:commons-logging</exclude>
+										<exclude>org.apache.commons:commons-lang3</exclude>
 									</excludes>
 								</requireUpperBoundDeps>
 								<bannedDependencies>
@@ -445,7 +444,7 @@
 			<plugin>
 				<groupId>org.apache.maven.plugins</groupId>
 				<artifactId>maven-source-plugin</artifactId>
-				<version>3.4.0</version>
+				<version>3.5.0</version>
 				<configuration>
 					<forceCreation>true</forceCreation>
 				</configuration>
@@ -485,7 +484,7 @@
 			<plugin>
 				<groupId>org.apache.maven.plugins</groupId>
 				<artifactId>maven-install-plugin</artifactId>
-				<version>3.1.4</version>
+				<version>3.2.0</version>
 				<executions>
 					<execution>
 						<id>default-install</id>
@@ -539,7 +538,7 @@
 								<execution>
 									<id>default-compile</id>
 									<configuration>
-										<!-- NullAway's JSpecify mode needs a newer JDK than 17. DefaultLocale: in Arabic, %d writes other digits. -->
+										<!-- DefaultLocale: in Arabic, %d writes other digits. -->
 										<compilerArgs>
 											<arg>-Xlint:${compiler.lint}</arg>
 											<arg>-Xdoclint:reference,syntax,html</arg>
@@ -701,15 +700,6 @@
 			</properties>
 		</profile>
 		<profile>
-			<id>newer-jdk</id>
-			<activation>
-				<jdk>[21,)</jdk>
-			</activation>
-			<properties>
-				<compiler.lint>all,-classfile,-processing,-serial,-this-escape</compiler.lint>
-			</properties>
-		</profile>
-		<profile>
 			<!-- Makes what Maven Central requires, and checks it: see RELEASING.md. -->
 			<id>release</id>
 			<properties>
@@ -766,7 +756,7 @@
 					<plugin>
 						<groupId>org.codehaus.mojo</groupId>
 						<artifactId>flatten-maven-plugin</artifactId>
-						<version>1.7.3</version>
+						<version>1.10.2</version>
 						<configuration>
 							<outputDirectory>${project.build.directory}</outputDirectory>
 							<updatePomFile>true</updatePomFile>

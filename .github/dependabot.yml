@@ -15,9 +15,6 @@ updates:
       - dependency-name: com.alipay.sofa:jraft-core
       # The library is compiled for the oldest version that it supports.
       - dependency-name: com.google.protobuf:*
-      # Newer versions do not run on JDK 17.
-      - dependency-name: com.google.errorprone:error_prone_core
-      - dependency-name: com.uber.nullaway:nullaway
       # Their minor versions have to match, and are raised together by hand.
       - dependency-name: org.springframework.boot:*
         update-types: ['version-update:semver-major', 'version-update:semver-minor']
@@ -28,12 +25,6 @@ updates:
     directories: [/src/lint, /src/website]
     schedule:
       interval: monthly
-    ignore:
-      # ESLint 10 does not run on the Node.js of Debian 12.
-      - dependency-name: eslint
-        update-types: ['version-update:semver-major']
-      - dependency-name: '@eslint/js'
-        update-types: ['version-update:semver-major']
 
   - package-ecosystem: github-actions
     directory: /

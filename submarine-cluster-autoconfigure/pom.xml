@@ -34,7 +34,7 @@
 		<dependency>
 			<groupId>com.google.errorprone</groupId>
 			<artifactId>error_prone_annotations</artifactId>
-			<version>${error-prone-annotations.version}</version>
+			<version>${error-prone.version}</version>
 		</dependency>
 		<dependency>
 			<groupId>org.slf4j</groupId>

@@ -31,7 +31,7 @@
 		<dependency>
 			<groupId>com.google.errorprone</groupId>
 			<artifactId>error_prone_annotations</artifactId>
-			<version>${error-prone-annotations.version}</version>
+			<version>${error-prone.version}</version>
 		</dependency>
 		<dependency>
 			<groupId>org.slf4j</groupId>
@@ -308,7 +308,7 @@
 				<groupId>io.github.ascopes</groupId>
 				<artifactId>protobuf-maven-plugin</artifactId>
 				<configuration>
-					<protocVersion>${oldest-protobuf.version}</protocVersion>
+					<protoc>${oldest-protobuf.version}</protoc>
 				</configuration>
 				<executions>
 					<execution>

@@ -41,15 +41,10 @@ jobs:
           path: /root/.m2/repository
           key: maven-${{ hashFiles('**/pom.xml') }}
           restore-keys: maven-
-      - uses: actions/setup-java@v5
-        with:
-          distribution: temurin
-          java-version: 25
-      - name: Put that JDK where .ci/run looks for the newest
         run: |
           mkdir -p /usr/lib/jvm
           ln -s "$JAVA_HOME" /usr/lib/jvm/newest
-      # .ci/run installs actionlint, ShellCheck, MySQL and the newest PostgreSQL with micromamba.
+      # .ci/run installs the JDK, Node.js, actionlint, ShellCheck, MySQL and the newest PostgreSQL with micromamba.
       - uses: mamba-org/setup-micromamba@v2
         with:
           init-shell: none
@@ -86,6 +81,7 @@ jobs:
           distribution: temurin
           java-version: 25
           cache: maven
+      - run: .ci/maven >> "$GITHUB_PATH"
       - run: mvn --batch-mode --no-transfer-progress verify
       - name: Test the storage and the transfer of snapshots
         run: >-

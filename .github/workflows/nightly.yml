@@ -49,7 +49,7 @@ jobs:
           path: /root/.m2/repository
           key: maven-${{ hashFiles('**/pom.xml') }}
           restore-keys: maven-
-      # .ci/run installs MySQL and the newest PostgreSQL with micromamba.
+      # .ci/run installs the JDK, MySQL and the newest PostgreSQL with micromamba.
       - uses: mamba-org/setup-micromamba@v2
         with:
           init-shell: none
@@ -84,8 +84,9 @@ jobs:
       - uses: actions/setup-java@v5
         with:
           distribution: temurin
-          java-version: 17
+          java-version: 25
           cache: maven
+      - run: .ci/maven >> "$GITHUB_PATH"
       - name: Install PostgreSQL, without which the tests of some faults are skipped
         run: sudo apt-get update && sudo apt-get install --yes --no-install-recommends postgresql
       - run: .ci/planted-faults
@@ -104,7 +105,7 @@ jobs:
       fail-fast: false
       matrix:
         # The first and the newest release of each supported minor version.
-        version: ['4.0.0', '4.0.10', '4.1.0', '4.1.3', '4.2.0']
+        version: ['4.0.0', '4.0.10', '4.1.0', '4.1.3', '4.2.0', '4.2.1']
     steps:
       - uses: actions/checkout@v5
         with:
@@ -112,8 +113,9 @@ jobs:
       - uses: actions/setup-java@v5
         with:
           distribution: temurin
-          java-version: 17
+          java-version: 25
           cache: maven
+      - run: .ci/maven >> "$GITHUB_PATH"
       - run: >-
           mvn --batch-mode --no-transfer-progress verify -Pfull -pl src/test-ecosystem/spring-boot -am
           -Dtest=SpringBootVersionTests,PrivateMembersTests -Dtests.spring-boot=${{ matrix.version }}
@@ -130,8 +132,9 @@ jobs:
       - uses: actions/setup-java@v5
         with:
           distribution: temurin
-          java-version: 17
+          java-version: 25
           cache: maven
+      - run: .ci/maven >> "$GITHUB_PATH"
       - run: sudo apt-get update && sudo apt-get install --yes --no-install-recommends wine wine64
       - uses: mamba-org/setup-micromamba@v2
       - run: .ci/windows
@@ -156,8 +159,9 @@ jobs:
       - uses: actions/setup-java@v5
         with:
           distribution: temurin
-          java-version: 17
+          java-version: 25
           cache: maven
+      - run: .ci/maven >> "$GITHUB_PATH"
       - run: mvn --batch-mode --no-transfer-progress package -DskipTests -pl submarine-cluster-spring-boot-starter -am
       - run: .ci/consumers gradle
 
@@ -171,8 +175,9 @@ jobs:
       - uses: actions/setup-java@v5
         with:
           distribution: temurin
-          java-version: 17
+          java-version: 25
           cache: maven
+      - run: .ci/maven >> "$GITHUB_PATH"
       - name: Write the starter's bill of materials
         run: mvn --batch-mode --no-transfer-progress package -DskipTests -pl submarine-cluster-spring-boot-starter -am
       - uses: google/osv-scanner-action/osv-scanner-action@v2.3.8

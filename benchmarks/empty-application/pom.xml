@@ -13,6 +13,7 @@
 	<description>A web application without code of its own, to start with the starter and with its alternatives</description>
 
 	<properties>
+		<shedlock-redis.version>7.10.1</shedlock-redis.version>
 		<!-- The code uses the transitive dependencies of the starters. -->
 		<mdep.analyze.skip>true</mdep.analyze.skip>
 		<!-- The variant whose class path is written. A value on the command line activates one of the profiles below. -->
@@ -52,7 +53,7 @@
 		<dependency>
 			<groupId>net.javacrumbs.shedlock</groupId>
 			<artifactId>shedlock-provider-redis-spring</artifactId>
-			<version>${shedlock.version}</version>
+			<version>${shedlock-redis.version}</version>
 			<scope>provided</scope>
 		</dependency>
 	</dependencies>
@@ -133,7 +134,7 @@
 				<dependency>
 					<groupId>net.javacrumbs.shedlock</groupId>
 					<artifactId>shedlock-provider-redis-spring</artifactId>
-					<version>${shedlock.version}</version>
+					<version>${shedlock-redis.version}</version>
 					<scope>compile</scope>
 				</dependency>
 			</dependencies>

@@ -11,7 +11,7 @@
 	<description>Curator on ZooKeeper and jetcd on etcd</description>
 
 	<properties>
-		<maven.compiler.release>17</maven.compiler.release>
+		<maven.compiler.release>25</maven.compiler.release>
 		<project.build.sourceEncoding>UTF-8</project.build.sourceEncoding>
 	</properties>
 
@@ -24,7 +24,7 @@
 		<dependency>
 			<groupId>io.etcd</groupId>
 			<artifactId>jetcd-core</artifactId>
-			<version>0.8.6</version>
+			<version>0.8.7</version>
 		</dependency>
 		<dependency>
 			<groupId>org.apache.curator</groupId>
@@ -34,7 +34,7 @@
 		<dependency>
 			<groupId>org.apache.zookeeper</groupId>
 			<artifactId>zookeeper</artifactId>
-			<version>3.9.6</version>
+			<version>3.10.0</version>
 			<exclusions>
 				<exclusion>
 					<groupId>ch.qos.logback</groupId>
@@ -50,12 +50,12 @@
 		<dependency>
 			<groupId>io.dropwizard.metrics</groupId>
 			<artifactId>metrics-core</artifactId>
-			<version>4.2.39</version>
+			<version>4.2.40</version>
 		</dependency>
 		<dependency>
 			<groupId>org.xerial.snappy</groupId>
 			<artifactId>snappy-java</artifactId>
-			<version>1.1.10.8</version>
+			<version>1.1.10.13</version>
 		</dependency>
 	</dependencies>
 
@@ -64,19 +64,19 @@
 			<plugin>
 				<groupId>io.spring.javaformat</groupId>
 				<artifactId>spring-javaformat-maven-plugin</artifactId>
-				<version>0.0.47</version>
+				<version>0.0.48</version>
 			</plugin>
 			<plugin>
 				<artifactId>maven-resources-plugin</artifactId>
-				<version>3.3.1</version>
+				<version>3.5.0</version>
 			</plugin>
 			<plugin>
 				<artifactId>maven-compiler-plugin</artifactId>
-				<version>3.14.1</version>
+				<version>3.16.0</version>
 			</plugin>
 			<plugin>
 				<artifactId>maven-dependency-plugin</artifactId>
-				<version>3.9.0</version>
+				<version>3.11.0</version>
 				<executions>
 					<execution>
 						<phase>compile</phase>
@@ -109,7 +109,7 @@
 								<path>
 									<groupId>com.google.errorprone</groupId>
 									<artifactId>error_prone_core</artifactId>
-									<version>2.42.0</version>
+									<version>2.54.0</version>
 								</path>
 							</annotationProcessorPaths>
 							<compilerArgs>

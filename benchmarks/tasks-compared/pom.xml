@@ -35,7 +35,7 @@
 		<dependency>
 			<groupId>org.jobrunr</groupId>
 			<artifactId>jobrunr</artifactId>
-			<version>9.0.1</version>
+			<version>9.1.1</version>
 		</dependency>
 		<dependency>
 			<groupId>com.google.protobuf</groupId>

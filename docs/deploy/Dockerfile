@@ -4,7 +4,7 @@
 #
 # The sample needs a JDK, because it runs Java paragraphs with JShell. The library itself needs only a JRE. To run Python
 # paragraphs as well, install python3 in the image.
-FROM eclipse-temurin:21-jdk
+FROM eclipse-temurin:25-jdk
 # Without a configured secret, a single instance generates one in the home directory.
 RUN useradd --system --create-home --uid 10001 workbench && install -d -o workbench /data
 COPY sample-app.jar /opt/sample-app.jar

@@ -1,5 +1,5 @@
 # Builds the image of the shop. First make the changes that docs/getting-started.md describes, and build the jar.
-FROM eclipse-temurin:21-jre
+FROM eclipse-temurin:25-jre
 RUN useradd --system --uid 10001 shop
 COPY target/shop.jar /opt/shop.jar
 USER 10001

@@ -11,10 +11,6 @@
 	<artifactId>submarine-cluster-libraries-tests</artifactId>
 	<name>Submarine Cluster with Kotlin, Spring Cloud and Spring Boot Admin</name>
 
-	<properties>
-		<spring-boot.version>4.1.3</spring-boot.version>
-	</properties>
-
 	<dependencies>
 		<dependency>
 			<groupId>org.springframework.cloud</groupId>
@@ -30,7 +26,7 @@
 		<dependency>
 			<groupId>de.codecentric</groupId>
 			<artifactId>spring-boot-admin-server-cloud</artifactId>
-			<version>4.1.5</version>
+			<version>4.2.0</version>
 			<scope>test</scope>
 		</dependency>
 		<dependency>
@@ -56,7 +52,7 @@
 				<groupId>org.jetbrains.kotlin</groupId>
 				<artifactId>kotlin-maven-plugin</artifactId>
 				<!-- As this Spring Boot manages it. -->
-				<version>2.3.21</version>
+				<version>2.4.21</version>
 				<executions>
 					<execution>
 						<goals>

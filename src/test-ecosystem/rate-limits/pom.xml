@@ -13,7 +13,7 @@
 	<description>Runs Bucket4j's compatibility tests and real gateways, with the newest and the oldest supported Bucket4j version</description>
 
 	<properties>
-		<spring-cloud-gateway.version>5.0.5</spring-cloud-gateway.version>
+		<spring-cloud-gateway.version>5.1.1</spring-cloud-gateway.version>
 	</properties>
 
 	<dependencies>
@@ -25,7 +25,7 @@
 		<dependency>
 			<groupId>com.bucket4j</groupId>
 			<artifactId>bucket4j_jdk17-core</artifactId>
-			<version>${bucket4j.version}</version>
+			<version>8.19.0</version>
 			<type>test-jar</type>
 			<scope>test</scope>
 		</dependency>

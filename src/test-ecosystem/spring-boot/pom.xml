@@ -14,7 +14,7 @@
 
 	<properties>
 		<!-- The newest supported version. The nightly workflow lists all versions. -->
-		<tests.spring-boot>4.2.0</tests.spring-boot>
+		<tests.spring-boot>4.2.1</tests.spring-boot>
 		<spring-boot.version>${tests.spring-boot}</spring-boot.version>
 	</properties>
 
@@ -151,7 +151,7 @@
 					<plugin>
 						<groupId>org.apache.maven.plugins</groupId>
 						<artifactId>maven-invoker-plugin</artifactId>
-						<version>3.9.1</version>
+						<version>3.11.0</version>
 						<configuration>
 							<!-- The nested build finds the starter in a separate repository, so that "mvn verify" does not replace
 							     a snapshot that you have installed. That repository is kept, because it also caches the downloads. -->

@@ -19,8 +19,8 @@ import static org.assertj.core.api.Assertions.assertThat;
  * <p>
  * This class reads the frames of RFC 6455, section 5.2, from a plain socket. Tomcat drops
  * a connection without a close frame when a send has been blocked for 20 seconds, and the
- * WebSocket client of JDK 17 often fails to report an end of stream that directly follows
- * unread data.
+ * JDK's WebSocket client can fail to report an end of stream that directly follows unread
+ * data.
  */
 final class StalledNotebookClient implements AutoCloseable {
 

@@ -66,7 +66,7 @@ class InterpreterProcesses implements SmartLifecycle {
 		this.processes.put(start.id(), started);
 		log.info("Started interpreter '{}' with process ID {}. Its output is written to {}", start.groupId(),
 				started.pid(), logFile);
-		var unused = started.onExit().thenAccept((ended) -> {
+		var _ = started.onExit().thenAccept((ended) -> {
 			this.processes.remove(start.id());
 			log.info("Interpreter '{}' (process ID {}) exited with code {}", start.groupId(), ended.pid(),
 					ended.exitValue());

@@ -110,7 +110,7 @@ class Interpreters implements SmartInitializingSingleton, DisposableBean {
 	 * Calls {@link #start} and ignores the result.
 	 */
 	void ensure(Cluster cluster, String groupId) {
-		var unused = start(cluster, groupId);
+		var _ = start(cluster, groupId);
 	}
 
 	/**

@@ -101,7 +101,7 @@ final class RunExecution {
 		}
 		if (System.nanoTime() < deadline) {
 			this.runner.interrupt();
-			var unused = this.timer.schedule(() -> ask(deadline), ASK_MILLIS, TimeUnit.MILLISECONDS);
+			var _ = this.timer.schedule(() -> ask(deadline), ASK_MILLIS, TimeUnit.MILLISECONDS);
 		}
 		else {
 			this.runner.close();
@@ -110,7 +110,7 @@ final class RunExecution {
 
 	private void showAfter(long millis) {
 		try {
-			var unused = this.timer.schedule(() -> show(millis), millis, TimeUnit.MILLISECONDS);
+			var _ = this.timer.schedule(() -> show(millis), millis, TimeUnit.MILLISECONDS);
 		}
 		catch (RejectedExecutionException ex) {
 			log.debug(

@@ -105,7 +105,7 @@ public final class Folders {
 		String checked = NoteNames.check(folder);
 		Predicate<NoteHead> inFolder = (head) -> NoteNames.isIn(checked, head.name());
 		if (selection.noteIds() == null) {
-			var unused = require(checked, NoteHead::trashed);
+			var _ = require(checked, NoteHead::trashed);
 		}
 		return deleteAll(inFolder, selection, NoteEventType.REMOVE_FOLDER, checked);
 	}
@@ -139,7 +139,7 @@ public final class Folders {
 		// Validate the change for every note before writing anything, so that one
 		// invalid name does not leave the folder partially changed.
 		for (MetadataEntry<NoteHead> head : found) {
-			var unused = change.apply(head.value());
+			var _ = change.apply(head.value());
 		}
 		List<Set<String>> parts = new ArrayList<>();
 		for (int from = 0; from < found.size(); from += BATCH_SIZE) {

@@ -71,7 +71,7 @@ public final class Paragraphs {
 			if (order.contains(id)) {
 				return Optional.empty();
 			}
-			order.add(Math.max(0, Math.min(index, order.size())), id);
+			order.add(Math.clamp(index, 0, order.size()), id);
 			NoteWrites.checkCount(order);
 			return Optional.of(NoteWrites.whenUnchanged(head)
 				.thenPut(NoteKeys.paragraph(noteId, id), new StoredParagraph(text, ParagraphStatus.READY, null, 0)));
@@ -93,7 +93,7 @@ public final class Paragraphs {
 				throw NoteRepository.noParagraph(noteId, paragraphId);
 			}
 			order.remove(from);
-			int target = Math.max(0, Math.min(index, order.size()));
+			int target = Math.clamp(index, 0, order.size());
 			order.add(target, paragraphId);
 			return (target != from) ? Optional.of(NoteWrites.whenUnchanged(head)) : Optional.empty();
 		});

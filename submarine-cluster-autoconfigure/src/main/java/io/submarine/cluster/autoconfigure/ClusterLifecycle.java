@@ -75,7 +75,7 @@ final class ClusterLifecycle extends PhasedLifecycle {
 		super.stop();
 		List<ClusterInstance> reversed = new ArrayList<>(clusters());
 		Collections.reverse(reversed);
-		var unused = CompletableFuture.allOf(reversed.stream().map(this.stop).toArray(CompletableFuture[]::new))
+		var _ = CompletableFuture.allOf(reversed.stream().map(this.stop).toArray(CompletableFuture[]::new))
 			.whenComplete((done, failure) -> stopped.run());
 	}
 

@@ -107,7 +107,7 @@ class ArchitectureTests {
 			@SuppressWarnings("unused")
 			void use(Path file) throws IOException {
 				new RandomAccessFile(file.toFile(), "r").close();
-				Files.delete(Files.move(file, file));
+				Files.delete(Files.move(file, file.resolveSibling("moved")));
 			}
 
 		}

@@ -83,7 +83,7 @@ class AwaitQuorumTests {
 	static class EarlyReader {
 
 		EarlyReader(ClusterMetadataOperations metadata) {
-			var unused = metadata.async().get("k", String.class);
+			var _ = metadata.async().get("k", String.class);
 		}
 
 	}

@@ -173,7 +173,7 @@ class BlockedApplicationTests {
 	@Test
 	void blockedCallbacksOfFuturesStopNoOtherFeature() {
 		for (int i = 0; i < CALLBACK_THREADS; i++) {
-			var unused = this.server.metadata().async().update("key-" + i, String.class, (value) -> {
+			var _ = this.server.metadata().async().update("key-" + i, String.class, (value) -> {
 				block();
 				return "value";
 			});

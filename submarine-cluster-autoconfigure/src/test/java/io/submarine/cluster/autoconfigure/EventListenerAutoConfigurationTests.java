@@ -13,8 +13,6 @@ import io.submarine.cluster.internal.event.ClusterEventListeners;
 import io.submarine.cluster.testing.FreePorts;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.condition.EnabledForJreRange;
-import org.junit.jupiter.api.condition.JRE;
 import org.junit.jupiter.api.io.TempDir;
 
 import org.springframework.boot.LazyInitializationBeanFactoryPostProcessor;
@@ -75,7 +73,6 @@ class EventListenerAutoConfigurationTests {
 	}
 
 	@Test
-	@EnabledForJreRange(min = JRE.JAVA_21)
 	void listenerRunsOnAVirtualThreadWhenVirtualThreadsAreEnabled() {
 		server(this.directory, FreePorts.next(), Virtual.class)
 			.withPropertyValues("spring.threads.virtual.enabled=true")

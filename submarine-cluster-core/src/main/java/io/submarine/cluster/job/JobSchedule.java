@@ -96,7 +96,7 @@ public final class JobSchedule {
 				.formatted(expression.length(), MAX_CRON_LENGTH));
 		}
 		if (!Scheduled.CRON_DISABLED.equals(expression)) {
-			var unused = CronExpression.parse(expression);
+			var _ = CronExpression.parse(expression);
 		}
 		return expression;
 	}

@@ -42,7 +42,7 @@ record AsyncTemplate(MetadataCalls metadataCalls, Executor callbacks) implements
 		// The caller gets a separate future, because canceling it does not end the call.
 		CompletableFuture<R> result = new CompletableFuture<>();
 		try {
-			var unused = ReplyReader.startAsync(call).whenComplete((value, failure) -> {
+			var _ = ReplyReader.startAsync(call).whenComplete((value, failure) -> {
 				permits.release();
 				Callbacks.<R>completing(result).accept(value, failure);
 			});

@@ -71,7 +71,7 @@ final class HeldLease implements ClusterLease {
 		// Compute the deadline only after the grant call, because that call may first
 		// have to start the client.
 		long deadline = loop.clock().nanoTime() + metadataCalls.timeout.toNanos();
-		var unused = granted
+		var _ = granted
 			.thenCompose((id) -> confirm(metadataCalls, id, ttl, loop.clock(), sentAt, deadline)
 				.thenApply((at) -> new HeldLease(metadataCalls, id, ttl, loop, at)))
 			.whenComplete(Callbacks.completing(held));
@@ -105,7 +105,7 @@ final class HeldLease implements ClusterLease {
 			this.keeper.start();
 		}
 		else {
-			var unused = this.metadataCalls.revoke(id()).toFuture(this.metadataCalls.client.callbacks());
+			var _ = this.metadataCalls.revoke(id()).toFuture(this.metadataCalls.client.callbacks());
 		}
 		return this;
 	}
@@ -143,7 +143,7 @@ final class HeldLease implements ClusterLease {
 
 	@Override
 	public void onLost(Runnable task) {
-		var unused = this.lost.thenRunAsync(
+		var _ = this.lost.thenRunAsync(
 				() -> Callbacks.guard(task,
 						(ex) -> logger.error("The onLost callback of lease {} threw an exception", id(), ex)),
 				this.metadataCalls.client.callbacks(CallbackPool.LOSS));

@@ -492,7 +492,7 @@ final class MetadataCalls {
 			return sent.await();
 		}
 		CompletableFuture<AppliedTransaction> result = new CompletableFuture<>();
-		var unused = sent.toFuture(async)
+		var _ = sent.toFuture(async)
 			.thenCompose((reply) -> reply.toFuture(async))
 			.whenComplete(Callbacks.completing(result));
 		return ReplyReader.ofWrite(what, result, Function.identity());

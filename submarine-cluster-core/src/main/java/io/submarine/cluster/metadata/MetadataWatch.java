@@ -225,7 +225,7 @@ final class MetadataWatch<T> extends FeedWatch implements Watch {
 		Batch batch = new Batch(changes);
 		Callbacks.guard(() -> this.listener.onBatch(batch), this::report);
 		if (!batch.aborted) {
-			advance(changes.get(changes.size() - 1).revision());
+			advance(changes.getLast().revision());
 		}
 		return !batch.aborted;
 	}

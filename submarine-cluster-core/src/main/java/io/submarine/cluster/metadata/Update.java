@@ -116,7 +116,7 @@ final class Update<T> {
 			return result.completeExceptionally(failure);
 		};
 		try {
-			var unused = action.get().map((step) -> {
+			var _ = action.get().map((step) -> {
 				if (step instanceof Next<T> next) {
 					run(next.action(), result);
 					return false;
@@ -126,7 +126,7 @@ final class Update<T> {
 			}).toFuture(this.metadataCalls.client.callbacks()).exceptionally(fail);
 		}
 		catch (Throwable ex) {
-			var unused = fail.apply(ex);
+			var _ = fail.apply(ex);
 		}
 	}
 
@@ -136,7 +136,7 @@ final class Update<T> {
 			return readAfterGap();
 		}
 		Loop.Task timeout = schedule(() -> this.turn.complete(false), remainingNanos());
-		var unused = this.turn.thenRun(timeout::cancel);
+		var _ = this.turn.thenRun(timeout::cancel);
 		return ReplyReader.ofRead(this.what, this.turn, (granted) -> {
 			if (!granted) {
 				throw new NotAppliedException(Reason.QUEUE_FULL,

@@ -50,6 +50,7 @@ final class UpdateQueues {
 	 * Adds a turn to the queue of a key. The turn is completed with {@code true} when all
 	 * earlier turns have left. The caller must always call {@link #leave} afterward.
 	 */
+	@SuppressWarnings("UndefinedEquals") // Turns are compared by identity.
 	synchronized void enter(String key, CompletableFuture<Boolean> turn) {
 		Set<CompletableFuture<Boolean>> queue = this.queues.computeIfAbsent(key, (absent) -> new LinkedHashSet<>());
 		queue.add(turn);

@@ -72,7 +72,7 @@ public final class Fuzz {
 	}
 
 	private static void run(long seed, byte[] input, Decoder decoder) {
-		long thread = Thread.currentThread().getId();
+		long thread = Thread.currentThread().threadId();
 		long allocated = THREADS.getThreadAllocatedBytes(thread);
 		long time = THREADS.getCurrentThreadCpuTime();
 		try {

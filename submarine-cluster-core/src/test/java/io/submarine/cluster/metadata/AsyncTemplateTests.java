@@ -169,7 +169,7 @@ class AsyncTemplateTests {
 
 	private static Throwable failure(CompletableFuture<?> future) throws Exception {
 		CompletableFuture<Throwable> failure = new CompletableFuture<>();
-		var unused = future.whenComplete((value, ex) -> failure.complete(ex));
+		var _ = future.whenComplete((value, ex) -> failure.complete(ex));
 		Throwable seen = failure.get(10, TimeUnit.SECONDS);
 		assertThat(future).isCompletedExceptionally();
 		assertThat(seen).isInstanceOfAny(ClusterException.class, IllegalStateException.class);

@@ -206,7 +206,7 @@ class WatchTests {
 					free.join();
 					task.run();
 				}))) {
-			var unused = this.metadata.async().put("a", 1);
+			var _ = this.metadata.async().put("a", 1);
 			assertThat(blocked).succeedsWithin(Duration.ofSeconds(30));
 			assertThat(this.metadata.async().put("b", 1)).succeedsWithin(Duration.ofSeconds(30));
 			free.complete(null);

@@ -62,7 +62,7 @@ final class LeaseWorkload implements Workload {
 
 	void start() {
 		this.directory.start();
-		var unused = this.registration.start();
+		var _ = this.registration.start();
 	}
 
 	/**

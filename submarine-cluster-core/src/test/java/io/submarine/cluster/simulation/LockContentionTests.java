@@ -48,7 +48,7 @@ class LockContentionTests {
 	void freeLockIsAcquiredWithoutARead() {
 		RoutedClusterClient client = spy(client("holder"));
 		TicketLocks locks = locks(client);
-		var unused = new LockRequest(locks, "x/first", true);
+		var _ = new LockRequest(locks, "x/first", true);
 		this.time.advance(Duration.ofSeconds(2));
 		clearInvocations(client);
 		LockRequest holder = new LockRequest(locks, "x", true);
@@ -62,7 +62,7 @@ class LockContentionTests {
 	void takenLockIsNotGrantedRegardlessOfTheOrderOfTheTicketKeys(int holding) {
 		List<TicketLocks> instances = List.of(locks(client("a")), locks(client("b")));
 		for (TicketLocks locks : instances) {
-			var unused = new LockRequest(locks, "first", true);
+			var _ = new LockRequest(locks, "first", true);
 			this.time.advance(Duration.ofSeconds(2));
 		}
 		LockRequest holder = new LockRequest(instances.get(holding), "x", true);
@@ -80,7 +80,7 @@ class LockContentionTests {
 		RoutedClusterClient waiting = spy(client("waiter"));
 		for (TicketLocks locks : List.of(locks(client("holder")), locks(waiting))) {
 			for (int i = 0; i < 70; i++) {
-				var unused = new LockRequest(locks, "lock-" + i, true);
+				var _ = new LockRequest(locks, "lock-" + i, true);
 				// The simulated leader accepts only a few writes at a time.
 				this.time.advance(Duration.ofMillis(2));
 			}

@@ -74,7 +74,7 @@ final class LockWorkload implements Workload {
 			case 5, 6 -> workWithLock();
 			case 7 -> deleteForeignTicket();
 			case 8 -> {
-				var unused = this.locks.resign().whenComplete((done, failure) -> this.locks.joinElections());
+				var _ = this.locks.resign().whenComplete((done, failure) -> this.locks.joinElections());
 				this.history.check(!this.election.isLeader(), "an instance leads after it has resigned");
 			}
 			default -> {
@@ -91,7 +91,7 @@ final class LockWorkload implements Workload {
 		}
 		LockRequest request = new LockRequest(this.locks, name, wait);
 		Caller caller = new Caller(request::end);
-		var unused = request.result().whenComplete((lock, failure) -> this.process.loop.execute(() -> {
+		var _ = request.result().whenComplete((lock, failure) -> this.process.loop.execute(() -> {
 			if (lock != null) {
 				caller.acquired(lock);
 			}
@@ -102,7 +102,7 @@ final class LockWorkload implements Workload {
 	}
 
 	private void workWithLock() {
-		var unused = this.locks.withLock(this.process.anyOf(NAMES), this.process.upTo(3_000), (lock) -> {
+		var _ = this.locks.withLock(this.process.anyOf(NAMES), this.process.upTo(3_000), (lock) -> {
 			CompletableFuture<Boolean> work = new CompletableFuture<>();
 			Caller caller = new Caller(() -> work.complete(true));
 			caller.acquired(lock);
@@ -142,8 +142,7 @@ final class LockWorkload implements Workload {
 	}
 
 	private void send(Command.Builder command) {
-		var unused = this.process.client.write("sabotage", command.setReservedKeys(true).build(),
-				SimulatedProcess.LIMIT);
+		var _ = this.process.client.write("sabotage", command.setReservedKeys(true).build(), SimulatedProcess.LIMIT);
 	}
 
 	/** Returns the fencing tokens of the locks that this process would act on now. */

@@ -133,7 +133,7 @@ final class SimulatedProcess {
 	<T> void expect(CompletableFuture<T> call, int timeouts, Consumer<T> answered, Consumer<Throwable> failed) {
 		this.pending++;
 		Loop.Task timeout = checkDoneAfter(timeouts, call);
-		var unused = call.whenComplete((value, failure) -> this.loop.execute(() -> {
+		var _ = call.whenComplete((value, failure) -> this.loop.execute(() -> {
 			this.pending--;
 			timeout.cancel();
 			if (failure == null) {

@@ -165,7 +165,7 @@ final class SqlLogSimulation {
 			case RESTORE -> backUpOrRestore();
 			case CLOCK_STEP -> this.database.stepClock(upTo(200_000).minusSeconds(100));
 			case COMPACTION -> {
-				var unused = instance.process.server.takeSnapshot();
+				var _ = instance.process.server.takeSnapshot();
 				this.loop.schedule(() -> this.database.stepClock(RETENTION), upTo(1_000));
 			}
 		}
@@ -270,7 +270,7 @@ final class SqlLogSimulation {
 
 	/** Runs the check in a task, because a future would swallow its failure. */
 	private <T> void whenDone(CompletableFuture<T> call, BiConsumer<T, @Nullable Throwable> check) {
-		var unused = call.whenComplete((value, failure) -> this.loop.execute(
+		var _ = call.whenComplete((value, failure) -> this.loop.execute(
 				() -> check.accept(value, (failure instanceof CompletionException) ? failure.getCause() : failure)));
 	}
 

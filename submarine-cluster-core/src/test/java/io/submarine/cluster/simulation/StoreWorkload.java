@@ -155,7 +155,7 @@ final class StoreWorkload implements Workload {
 		String id = nextId();
 		// An update consists of several calls, so it has no single timeout and no place
 		// in the order of writes.
-		var unused = this.store.update(History.COUNTER, byte[].class, (value) -> {
+		var _ = this.store.update(History.COUNTER, byte[].class, (value) -> {
 			String text = (value != null) ? new String(value, StandardCharsets.UTF_8) : "0";
 			return bytes(id + " " + (Long.parseLong(text.substring(text.indexOf(' ') + 1)) + 1));
 		}).whenComplete((entry, failure) -> {

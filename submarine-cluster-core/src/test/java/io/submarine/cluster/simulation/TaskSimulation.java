@@ -206,9 +206,9 @@ final class TaskSimulation {
 		void stop(long timeoutMillis) {
 			note(this.name + " stops");
 			TaskSimulation.this.instances.remove(this);
-			var unused = this.engine.stop(true).thenCompose((told) -> this.engine.runsEnded()).thenRun(this::kill);
+			var _ = this.engine.stop(true).thenCompose((told) -> this.engine.runsEnded()).thenRun(this::kill);
 			this.loop.schedule(() -> {
-				var unusedToo = this.engine.abandonRuns().thenRun(this::kill);
+				var _ = this.engine.abandonRuns().thenRun(this::kill);
 			}, Duration.ofMillis(timeoutMillis));
 		}
 

@@ -175,15 +175,15 @@ class TaskSimulationTests {
 					TaskEdit.Builder cancel = TaskSimulation.edit(Action.CANCEL, LIMITED,
 							List.of("p0", "p1", "r0", "l" + (number - 1)).get(upTo(4)));
 					this.last.remove(cancel.getKey());
-					var unused = this.sim.submit(cancel);
+					var _ = this.sim.submit(cancel);
 				}
 				case 7, 8 -> {
-					var unused = this.sim.submit(TaskSimulation.edit(Action.PUT, LIMITED, "r" + upTo(2))
+					var _ = this.sim.submit(TaskSimulation.edit(Action.PUT, LIMITED, "r" + upTo(2))
 						.setGroup("g".repeat(upTo(3)))
 						.setSchedule(TaskSimulation.cron("*/" + (2 + upTo(2)) + " * * * * *")));
 				}
 				default -> {
-					var unused = this.sim.submit(TaskSimulation.edit(
+					var _ = this.sim.submit(TaskSimulation.edit(
 							List.of(Action.PAUSE, Action.RESUME, Action.RUN_NOW, Action.STOP).get(upTo(4)), LIMITED,
 							"r" + upTo(2)));
 				}

@@ -50,7 +50,7 @@ class UpdateContentionTests {
 	}
 
 	private void updateRepeatedly(AsyncClusterMetadataOperations store) {
-		var unused = store.update("hot", Long.class, (count) -> {
+		var _ = store.update("hot", Long.class, (count) -> {
 			this.attempts++;
 			return (count != null) ? count + 1 : 1L;
 		}).whenComplete((entry, failure) -> {

@@ -54,7 +54,7 @@ final class Links extends TestHooks {
 		}
 		// Closing the channel itself would let HTTP/2 finish its open streams first.
 		for (ChannelHandlerContext socket : this.sockets) {
-			var unused = socket.close().awaitUninterruptibly();
+			var _ = socket.close().awaitUninterruptibly();
 		}
 	}
 
@@ -140,7 +140,7 @@ final class Links extends TestHooks {
 				ChannelPromise promise) throws Exception {
 			if (isCut()) {
 				promise.tryFailure(new ConnectException(REASON));
-				var unused = context.close();
+				var _ = context.close();
 			}
 			else {
 				super.connect(context, remote, local, promise);
@@ -151,7 +151,7 @@ final class Links extends TestHooks {
 		public void channelRead(ChannelHandlerContext context, Object message) throws Exception {
 			if (isCut()) {
 				ReferenceCountUtil.release(message);
-				var unused = context.close();
+				var _ = context.close();
 			}
 			else {
 				super.channelRead(context, message);

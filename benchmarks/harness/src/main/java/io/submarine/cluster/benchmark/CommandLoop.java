@@ -8,7 +8,7 @@ import java.lang.management.ManagementFactory;
 import java.nio.charset.StandardCharsets;
 import java.util.Map;
 
-import javax.management.JMException;
+import com.sun.management.ThreadMXBean;
 
 /**
  * The main thread of a benchmark process: answers requests of the parent process until
@@ -65,12 +65,8 @@ public final class CommandLoop {
 		}
 	}
 
-	/**
-	 * Reads the attribute by name, because its method is missing from the API of Java 17.
-	 */
-	private static Object allocatedBytes() throws JMException {
-		return ManagementFactory.getPlatformMBeanServer()
-			.getAttribute(ManagementFactory.getThreadMXBean().getObjectName(), "TotalThreadAllocatedBytes");
+	private static long allocatedBytes() {
+		return ManagementFactory.getPlatformMXBean(ThreadMXBean.class).getTotalThreadAllocatedBytes();
 	}
 
 	private static void answer(Message message) {

@@ -31,7 +31,7 @@ import org.springframework.boot.autoconfigure.EnableAutoConfiguration;
 import org.springframework.context.ConfigurableApplicationContext;
 import org.springframework.context.annotation.Bean;
 import org.springframework.context.annotation.Import;
-import org.springframework.test.json.JsonAssert;
+import org.springframework.test.json.JsonComparator;
 import org.springframework.test.json.JsonCompareMode;
 import org.springframework.web.client.RestClient;
 
@@ -90,7 +90,7 @@ class ReadmeTests {
 		await().untilAsserted(() -> {
 			ConfigurableApplicationContext leader = leader();
 			String excerpt = block("json", "submarineCluster").replace("10.0.0.1:6060", cluster(leader).view().self());
-			JsonAssert.comparator(JsonCompareMode.LENIENT).assertIsMatch(excerpt, get(leader, "/actuator/health"));
+			JsonComparator.of(JsonCompareMode.LENIENT).assertIsMatch(excerpt, get(leader, "/actuator/health"));
 		});
 	}
 

@@ -59,7 +59,7 @@ final class Platform implements AutoCloseable {
 		all.add("--submarine.cluster.data-dir=" + Files.createTempDirectory(this.directory, "data"));
 		Pod pod = new Pod(this.shop.start(all.toArray(String[]::new)));
 		this.pods.add(pod);
-		var unused = this.kubelet.scheduleWithFixedDelay(() -> probe(pod), 0, 500, TimeUnit.MILLISECONDS);
+		var _ = this.kubelet.scheduleWithFixedDelay(() -> probe(pod), 0, 500, TimeUnit.MILLISECONDS);
 		return pod;
 	}
 

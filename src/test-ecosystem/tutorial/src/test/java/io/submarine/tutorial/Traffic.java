@@ -51,7 +51,7 @@ final class Traffic implements AutoCloseable {
 			User user = new User();
 			user.logIn(this.platform.route().orElseThrow().instance);
 			this.users.add(user);
-			var unused = this.threads.scheduleWithFixedDelay(user::act, 0, 500, TimeUnit.MILLISECONDS);
+			var _ = this.threads.scheduleWithFixedDelay(user::act, 0, 500, TimeUnit.MILLISECONDS);
 		}
 	}
 

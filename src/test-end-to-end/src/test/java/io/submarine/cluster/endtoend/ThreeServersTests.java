@@ -41,8 +41,7 @@ class ThreeServersTests {
 	 * library that merely tries to use Unsafe causes a warning only with the default.
 	 */
 	private List<String> jvmOptions() {
-		return (this.servers.isEmpty() && Runtime.version().feature() >= 25)
-				? List.of("--sun-misc-unsafe-memory-access=deny") : List.of();
+		return this.servers.isEmpty() ? List.of("--sun-misc-unsafe-memory-access=deny") : List.of();
 	}
 
 	@AfterEach
@@ -66,7 +65,7 @@ class ThreeServersTests {
 
 		leader.kill();
 		this.servers.remove(leader);
-		assertNoJvmWarnings(leader);
+		assertThat(leader.jvmWarnings()).isEmpty();
 
 		assertThat(responses("get greeting")).containsExactly("hello", "hello");
 		this.servers.get(0).call("put greeting again");
@@ -75,13 +74,6 @@ class ThreeServersTests {
 		assertThat(this.servers.get(1).call("lock report")).isEqualTo("busy");
 		assertEachRunIsOnOneServer();
 		for (ServerProcess server : this.servers) {
-			assertNoJvmWarnings(server);
-		}
-	}
-
-	private static void assertNoJvmWarnings(ServerProcess server) throws IOException {
-		// JDK 24 already warns about Unsafe, but Netty avoids Unsafe only from JDK 25 on.
-		if (Runtime.version().feature() != 24) {
 			assertThat(server.jvmWarnings()).isEmpty();
 		}
 	}

@@ -40,7 +40,6 @@ public record ClusterSecurity(ClusterName name, String displayName, ClusterPrope
 		if (!usesCertificates()) {
 			return secretOrNone(servers.equals(List.of(ServerAddresses.EMBEDDED)));
 		}
-		checkJava(Runtime.version());
 		List<String> names = this.properties.ssl().serverNames();
 		return new MutualTls(tls(),
 				names.isEmpty() ? new ServerNames(servers.stream().map(ServerAddress::host).toList(), false)
@@ -92,20 +91,6 @@ public record ClusterSecurity(ClusterName name, String displayName, ClusterPrope
 		}
 	}
 
-	/**
-	 * Rejects the Java versions that accept a blank ECDSA signature. Both security modes
-	 * rely on signatures to prove that a peer owns the certificate that it presents.
-	 */
-	static void checkJava(Runtime.Version version) {
-		if ((version.feature() == 17 && version.update() < 3) || (version.feature() == 18 && version.update() < 1)) {
-			throw new ClusterStartException(
-					("Cannot authenticate cluster connections on Java %s, because that version accepts forged ECDSA "
-							+ "signatures (CVE-2022-21449). An attacker could impersonate an instance.")
-						.formatted(version),
-					"Update to Java 17.0.3, to Java 18.0.1, or to a later version.");
-		}
-	}
-
 	private BundleTls tls() {
 		String bundle = this.properties.ssl().bundle();
 		try {
@@ -127,7 +112,6 @@ public record ClusterSecurity(ClusterName name, String displayName, ClusterPrope
 	}
 
 	private ConnectionSecurity sharedSecret(@Nullable Path file) {
-		checkJava(Runtime.version());
 		try {
 			return new SharedSecret(
 					new ClusterSecrets(property("secret"), this.properties.secret(), file, Clock.SYSTEM::nanoTime));

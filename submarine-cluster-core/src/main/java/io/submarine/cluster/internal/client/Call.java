@@ -50,7 +50,7 @@ abstract class Call<T> {
 	 * request. The result is at least 1.
 	 */
 	final int remainingMillis() {
-		return (int) Math.max(1, Math.min(Integer.MAX_VALUE, (this.deadline - this.thread.nanoTime()) / 1_000_000));
+		return Math.clamp((this.deadline - this.thread.nanoTime()) / 1_000_000, 1, Integer.MAX_VALUE);
 	}
 
 	/**

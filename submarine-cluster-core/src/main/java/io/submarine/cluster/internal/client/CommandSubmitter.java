@@ -28,7 +28,7 @@ record CommandSubmitter(WriteQueue queue, WriteDispatcher writes, Reads reads,
 		long begin = this.thread.nanoTime();
 		Query query = Query.newBuilder().setTransaction(command.getTransaction()).build();
 		CompletableFuture<Reply> result = new CompletableFuture<>();
-		var unused = this.reads.submitAfter(this.queue.pendingWrites(), what, query, limit).thenCompose((reply) -> {
+		var _ = this.reads.submitAfter(this.queue.pendingWrites(), what, query, limit).thenCompose((reply) -> {
 			if (reply.getFailure().getCode() == Failure.Code.UNSUPPORTED) {
 				// A server of an older release runs transactions only through the log.
 				return this.writes.submit(what, command, limit.minusNanos(this.thread.nanoTime() - begin));

@@ -30,7 +30,7 @@ public final class ObservedReply<P> extends CompletableFuture<P> {
 	public ObservedReply(CompletableFuture<P> reply, BiConsumer<P, @Nullable Throwable> stop, Executor callbacks) {
 		this.stop = stop;
 		this.callbacks = callbacks;
-		var unused = reply.whenComplete(Callbacks.completing(this));
+		var _ = reply.whenComplete(Callbacks.completing(this));
 	}
 
 	/**
@@ -38,7 +38,7 @@ public final class ObservedReply<P> extends CompletableFuture<P> {
 	 * reply has not arrived yet. A failure of a handler does not affect the reply.
 	 */
 	void stopObservation() {
-		var unused = isDone() ? whenComplete(this.stop) : whenCompleteAsync(this.stop, this.callbacks);
+		var _ = isDone() ? whenComplete(this.stop) : whenCompleteAsync(this.stop, this.callbacks);
 	}
 
 }

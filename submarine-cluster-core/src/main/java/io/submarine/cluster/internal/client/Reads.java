@@ -76,7 +76,7 @@ final class Reads {
 	CompletableFuture<QueryReply> submitAfter(CompletableFuture<?> writes, String what, Query query, Duration limit) {
 		PendingQuery read = new PendingQuery(what, query, false, true, limit);
 		this.thread.add(read);
-		var unused = writes.whenCompleteAsync(Callbacks.logged((none, failure) -> sendOrWait(read)),
+		var _ = writes.whenCompleteAsync(Callbacks.logged((none, failure) -> sendOrWait(read)),
 				writes.isDone() ? Runnable::run : this.thread::execute);
 		return read.result;
 	}

@@ -145,7 +145,7 @@ public final class ReplyReader<P, R> {
 	 */
 	public CompletableFuture<R> toFuture(Executor executor) {
 		CompletableFuture<R> result = new CompletableFuture<>();
-		var unused = this.reply.whenComplete(Callbacks.logged((value, failure) -> executor.execute(() -> {
+		var _ = this.reply.whenComplete(Callbacks.logged((value, failure) -> executor.execute(() -> {
 			try {
 				stopObservation();
 				if (failure != null) {

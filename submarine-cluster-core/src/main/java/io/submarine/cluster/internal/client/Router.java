@@ -264,7 +264,7 @@ final class Router implements StatusRequests.Listener {
 	private void poll() {
 		LocalServer resting = restingServer();
 		if (resting != null) {
-			var unused = resting.endOfRest().thenRun(Callbacks.logged(this::schedulePoll));
+			var _ = resting.endOfRest().thenRun(Callbacks.logged(this::schedulePoll));
 			return;
 		}
 		schedulePoll();

@@ -7,6 +7,7 @@ import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.BiFunction;
@@ -362,7 +363,7 @@ final class SharedFeed {
 		private boolean accept(FeedChunk chunk, List<FeedReader> served) {
 			SharedFeed feed = SharedFeed.this;
 			synchronized (feed) {
-				if (this.group.call != this.call) {
+				if (!Objects.equals(this.group.call, this.call)) {
 					return false;
 				}
 				boolean isLive = this.group == feed.live;

@@ -486,7 +486,7 @@ final class WriteQueue {
 				}
 			}
 		}
-		return cancellations;
+		return List.copyOf(cancellations);
 	}
 
 	/** Lets the next answered write trigger another cancellation. */

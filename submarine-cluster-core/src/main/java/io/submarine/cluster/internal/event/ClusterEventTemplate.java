@@ -325,8 +325,7 @@ public final class ClusterEventTemplate implements ClusterEventPublisher {
 	 * exhausted, the listener gives up on the event.
 	 * @param shutdownLimit how long a stopping listener waits for a call in progress
 	 * before interrupting it
-	 * @param virtualThreads whether listeners run on virtual threads, which require JDK
-	 * 21 or later
+	 * @param virtualThreads whether listeners run on virtual threads
 	 * @param timeout the timeout for each request to the cluster, between 1 ms and 1 hour
 	 * @param observations the registry that records observations of publish and listener
 	 * calls

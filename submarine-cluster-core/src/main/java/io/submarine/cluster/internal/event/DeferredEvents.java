@@ -84,7 +84,7 @@ final class DeferredEvents {
 
 	private boolean publish(EventMessage message, boolean blocking) {
 		// An event of an afterCommit callback has not passed the check before the commit.
-		var unused = this.marker.ensure();
+		var _ = this.marker.ensure();
 		if (!this.backlog.isEmpty()) {
 			retry(message);
 			return false;
@@ -95,7 +95,7 @@ final class DeferredEvents {
 				this.template.publish(message);
 			}
 			else {
-				var unusedToo = this.template.submit(message).whenComplete(Callbacks.logged((published, failure) -> {
+				var _ = this.template.submit(message).whenComplete(Callbacks.logged((published, failure) -> {
 					if (!isSettled(message, failure)) {
 						retry(message);
 					}
@@ -160,7 +160,7 @@ final class DeferredEvents {
 		List<CompletableFuture<Boolean>> settled = batch.stream()
 			.map((message) -> this.template.submit(message).handle((published, failure) -> isSettled(message, failure)))
 			.toList();
-		var unused = CompletableFuture.allOf(settled.toArray(CompletableFuture[]::new))
+		var _ = CompletableFuture.allOf(settled.toArray(CompletableFuture[]::new))
 			.thenRun(Callbacks.logged(() -> finishBatch(settled)));
 	}
 

@@ -26,8 +26,6 @@ import io.submarine.cluster.internal.support.concurrent.Loggers;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 
-import org.springframework.core.task.VirtualThreadTaskExecutor;
-
 /**
  * Runs one listener from the time it is started until it is stopped. Determines the
  * listener's position and then reads the change feed from that position. The work runs on
@@ -104,7 +102,7 @@ final class ListenerRun implements FeedFollower.Reader {
 
 	private static ThreadFactory threads(String name, boolean virtual) {
 		if (virtual) {
-			return new VirtualThreadTaskExecutor(name + "-").getVirtualThreadFactory();
+			return Thread.ofVirtual().name(name + "-", 0).factory();
 		}
 		return DaemonThreads.forApplication(name);
 	}
@@ -122,7 +120,7 @@ final class ListenerRun implements FeedFollower.Reader {
 	}
 
 	void begin() {
-		var unused = this.follower.start();
+		var _ = this.follower.start();
 	}
 
 	@Override

@@ -14,6 +14,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.locks.ReentrantLock;
 import java.util.function.Function;
+import java.util.stream.Stream;
 
 import com.google.errorprone.annotations.concurrent.GuardedBy;
 import com.google.protobuf.ByteString;
@@ -137,8 +138,7 @@ public final class OutboxRelay {
 	 * database can still lose that receipt together with its operations.
 	 */
 	private List<Long> send(long revision, List<Long> sent, List<Row> unsent, long deadline) {
-		List<Long> receipt = new ArrayList<>(sent);
-		receipt.addAll(ids(unsent));
+		List<Long> receipt = Stream.concat(sent.stream(), ids(unsent).stream()).toList();
 		List<Operation> operations = new ArrayList<>();
 		try {
 			for (Row row : unsent) {

@@ -88,7 +88,7 @@ final class PublisherMarker {
 	/** Lets the entry expire, so that listeners report a gap. */
 	synchronized void abandon() {
 		if (this.stored != null) {
-			var unused = this.stored.thenAccept(Callbacks.logged(LeaseKeeper::close));
+			var _ = this.stored.thenAccept(Callbacks.logged(LeaseKeeper::close));
 		}
 	}
 
@@ -110,7 +110,7 @@ final class PublisherMarker {
 					(limit, held) -> renew(id, limit), (loss) -> {
 						// The client is about to revoke the lease, which causes no gap.
 						if (loss == Loss.STOPPED && this.hasUnsentEvents.getAsBoolean()) {
-							var unused = write(Command.newBuilder().setDelete(Delete.newBuilder().setKey(key)));
+							var _ = write(Command.newBuilder().setDelete(Delete.newBuilder().setKey(key)));
 						}
 					});
 			lease.revokeAtStop(this.client.heldLeases());

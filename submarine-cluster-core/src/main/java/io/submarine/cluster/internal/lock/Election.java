@@ -125,12 +125,12 @@ final class Election implements LeaderElection {
 		}
 		Waiter waiting = this.queues.enqueue(new Waiter(this.name, Waiter.Kind.CANDIDATE, Ticket.CANDIDACY));
 		this.waiter = waiting;
-		var unused = waiting.answered.thenRunAsync(Callbacks.logged(() -> {
+		var _ = waiting.answered.thenRunAsync(Callbacks.logged(() -> {
 			if (this.published == null && !waiting.result.isDone()) {
 				publish(0);
 			}
 		}), this.steps);
-		unused = waiting.result.thenAcceptAsync(Callbacks.logged((lock) -> elected(waiting, lock)), this.steps);
+		var _ = waiting.result.thenAcceptAsync(Callbacks.logged((lock) -> elected(waiting, lock)), this.steps);
 	}
 
 	private void elected(Waiter waiting, @Nullable HeldLock lock) {

@@ -146,7 +146,7 @@ final class HeldLock implements SettlingLock {
 	public synchronized void onLost(Runnable task) {
 		this.hasCallbacks = true;
 		int registeredIn = this.use;
-		var unused = this.lost.thenRunAsync(() -> run(task, registeredIn),
+		var _ = this.lost.thenRunAsync(() -> run(task, registeredIn),
 				this.lockCalls.client.callbacks(CallbackPool.LOSS));
 		if (!isConfirmed()) {
 			giveUp(this.lease.describe(Loss.UNCONFIRMED));
@@ -227,7 +227,7 @@ final class HeldLock implements SettlingLock {
 	}
 
 	void onClosed(Runnable task) {
-		var unused = this.lostAtRelease.thenRun(task);
+		var _ = this.lostAtRelease.thenRun(task);
 	}
 
 	@Override
@@ -312,7 +312,7 @@ final class HeldLock implements SettlingLock {
 			return false;
 		}
 		if (wasLost()) {
-			var unused = release();
+			var _ = release();
 			return false;
 		}
 		this.use++;
@@ -327,7 +327,7 @@ final class HeldLock implements SettlingLock {
 			tasks = List.copyOf(this.begun.values());
 		}
 		if (CallingThread.isNonBlocking()) {
-			var unused = release();
+			var _ = release();
 			return;
 		}
 		long deadline = this.lockCalls.nanoTime() + this.lockCalls.timeout.toNanos();

@@ -111,7 +111,7 @@ final class LockCalls implements Executor {
 	 * executor.
 	 */
 	<T> void when(CompletableFuture<T> answer, Consumer<T> answered, Consumer<Throwable> failed) {
-		var unused = answer.whenComplete(Callbacks.logged((value, failure) -> execute(() -> {
+		var _ = answer.whenComplete(Callbacks.logged((value, failure) -> execute(() -> {
 			if (failure == null) {
 				answered.accept(value);
 			}

@@ -70,10 +70,10 @@ final class LockedWork<T extends @Nullable Object> {
 		Loop.Task unanswered = this.lockCalls.loop.schedule(() -> this.waiter.failed(this.lockCalls.noAnswer()),
 				this.lockCalls.timeout);
 		Loop.Task waitTimeout = this.lockCalls.loop.schedule(() -> {
-			var unused = this.waiter.answered.thenRun(Callbacks.logged(this.waiter::giveUp));
+			var _ = this.waiter.answered.thenRun(Callbacks.logged(this.waiter::giveUp));
 		}, this.wait);
-		var unused = this.result.whenComplete(Callbacks.logged((value, failure) -> this.waiter.giveUp()));
-		var unusedToo = this.waiter.result.whenCompleteAsync(Callbacks.logged((lock, failure) -> {
+		var _ = this.result.whenComplete(Callbacks.logged((value, failure) -> this.waiter.giveUp()));
+		var _ = this.waiter.result.whenCompleteAsync(Callbacks.logged((lock, failure) -> {
 			unanswered.cancel();
 			waitTimeout.cancel();
 			this.queues.statistics.waited(
@@ -95,11 +95,11 @@ final class LockedWork<T extends @Nullable Object> {
 
 	private void run(HeldLock lock) {
 		if (this.result.isDone()) {
-			var unused = lock.release();
+			var _ = lock.release();
 			return;
 		}
 		try {
-			var unused = Objects
+			var _ = Objects
 				.requireNonNull(this.work.apply(lock),
 						"The function passed to withLock returned null instead of a CompletionStage")
 				.whenComplete(Callbacks.logged((value, failure) -> finish(lock, value, failure)));
@@ -111,7 +111,7 @@ final class LockedWork<T extends @Nullable Object> {
 
 	@SuppressWarnings("NullAway") // On success, the value has the nullness of T.
 	private void finish(HeldLock lock, @Nullable T value, @Nullable Throwable failure) {
-		var unused = lock.closeAsync().thenRunAsync(() -> {
+		var _ = lock.closeAsync().thenRunAsync(() -> {
 			if (failure == null) {
 				this.result.complete(value);
 			}

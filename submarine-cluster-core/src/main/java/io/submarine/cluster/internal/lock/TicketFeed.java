@@ -81,7 +81,7 @@ final class TicketFeed implements FeedFollower.Reader {
 			this.completeFrom = listed.nextRevision();
 			this.begin = listed;
 			this.follower = new FeedFollower(this.lockCalls.client, "the locks", this.lockCalls, this);
-			var unused = this.follower.start();
+			var _ = this.follower.start();
 		}
 		return listed.nextRevision() >= this.completeFrom;
 	}

@@ -186,7 +186,7 @@ public final class TicketLocks implements ClusterLocks {
 						}
 					});
 			this.pendingCalls.incrementAndGet();
-			var unused = result.whenComplete((value, failure) -> this.pendingCalls.decrementAndGet());
+			var _ = result.whenComplete((value, failure) -> this.pendingCalls.decrementAndGet());
 			return result;
 		});
 	}
@@ -259,7 +259,7 @@ public final class TicketLocks implements ClusterLocks {
 		Loop.Task warning = Loop.Task.DROPPED;
 		try {
 			if (!isDoneWithin(waiter.answered, this.lockCalls.timeout.toNanos())) {
-				var unused = this.queues.cancel(waiter);
+				var _ = this.queues.cancel(waiter);
 				throw waiter.notAcquired(this.lockCalls.noAnswer());
 			}
 			if (waiter.nested && waiter.kind == Waiter.Kind.WAITING) {
@@ -277,12 +277,12 @@ public final class TicketLocks implements ClusterLocks {
 			return (lock != null) ? lock : this.queues.withdraw(waiter);
 		}
 		catch (InterruptedException ex) {
-			var unused = this.queues.cancel(waiter);
+			var _ = this.queues.cancel(waiter);
 			Thread.currentThread().interrupt();
 			throw waiter.notAcquired(Reason.INTERRUPTED, "the calling thread was interrupted", ex);
 		}
 		catch (ExecutionException ex) {
-			var unused = this.queues.cancel(waiter);
+			var _ = this.queues.cancel(waiter);
 			throw waiter.notAcquired(Objects.requireNonNullElse(ex.getCause(), ex));
 		}
 		finally {
@@ -307,7 +307,7 @@ public final class TicketLocks implements ClusterLocks {
 		if (existing != null) {
 			return existing;
 		}
-		var unused = Ticket.storedName(name);
+		var _ = Ticket.storedName(name);
 		Executor executor = this.lockCalls.client.callbacks(CallbackPool.ELECTION);
 		Election election = new Election(name, this.queues,
 				this.lockCalls.client.scheduler().newLoop("election " + name, executor), this.queues.ttl.dividedBy(3),

@@ -55,7 +55,7 @@ final class Waiter {
 		this.storedName = Ticket.storedName(name);
 		this.kind = kind;
 		this.purpose = purpose;
-		var unused = this.result.whenComplete((lock, failure) -> this.answered.complete(null));
+		var _ = this.result.whenComplete((lock, failure) -> this.answered.complete(null));
 	}
 
 	String holderName() {

@@ -89,12 +89,12 @@ public final class ClusterRegistration {
 		this.presence = starting;
 		// Register only after the event listeners have their starting positions, because
 		// a member must receive all events that are published after it has registered.
-		var unused = this.listening.get().whenComplete((done, failure) -> join(starting));
+		var _ = this.listening.get().whenComplete((done, failure) -> join(starting));
 	}
 
 	private void join(MemberRegistration starting) {
 		if (this.presence == starting) {
-			var unused = starting.start();
+			var _ = starting.start();
 		}
 	}
 

@@ -75,7 +75,7 @@ public final class FeedClusterMembers implements ClusterMembers {
 
 	/**
 	 * Opens when the members have changed or the directory has been stopped, and is then
-	 * replaced. Waiting on a monitor instead would pin a virtual thread.
+	 * replaced.
 	 */
 	private volatile CountDownLatch changed = new CountDownLatch(1);
 
@@ -230,7 +230,7 @@ public final class FeedClusterMembers implements ClusterMembers {
 
 	@Override
 	public Optional<Map<String, Object>> details(ClusterMember.Kind kind, String id) {
-		var unused = readReports();
+		var _ = readReports();
 		return Optional.ofNullable(table().find(kind, id)).map((known) -> {
 			ObjectNode all = known.record().deepCopy().put("STATUS", known.member().state().name());
 			MemberReport report = report(known);

@@ -88,7 +88,7 @@ final class MemberReader {
 	synchronized void start() {
 		FeedFollower next = new Run().follower;
 		this.follower = next;
-		var unused = next.start();
+		var _ = next.start();
 	}
 
 	private synchronized FeedCursor known() {

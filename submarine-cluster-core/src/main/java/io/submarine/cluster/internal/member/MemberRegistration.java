@@ -372,7 +372,7 @@ public final class MemberRegistration {
 		catch (RuntimeException | Error ex) {
 			answer = CompletableFuture.failedFuture(ex);
 		}
-		var unused = answer.whenComplete(
+		var _ = answer.whenComplete(
 				Callbacks.logged((value, failure) -> this.loop.execute(() -> onResponse(value, failure, then))));
 	}
 
@@ -532,7 +532,7 @@ public final class MemberRegistration {
 		endIncarnation();
 		notify((listener) -> listener.lost(of, true));
 		endWithoutRegistration(message);
-		var unused = revoke(this.settings.callTimeout());
+		var _ = revoke(this.settings.callTimeout());
 	}
 
 	/**
@@ -546,7 +546,7 @@ public final class MemberRegistration {
 		endIncarnation();
 		Runnable end = () -> {
 			this.afterCall = null;
-			var unused = revoke(limit).whenComplete(Callbacks.completing(this.left));
+			var _ = revoke(limit).whenComplete(Callbacks.completing(this.left));
 		};
 		if (this.activity == Activity.CALLING && this.lease == 0) {
 			this.afterCall = end;

@@ -65,7 +65,7 @@ public final class BufferShares {
 
 	/** Groups sorted accounts by the first character in which their names differ. */
 	private static List<Branch> split(List<Account> sorted) {
-		int position = LostNames.commonLength(sorted.get(0).name, sorted.get(sorted.size() - 1).name);
+		int position = LostNames.commonLength(sorted.get(0).name, sorted.getLast().name);
 		List<Branch> branches = new ArrayList<>();
 		int start = 0;
 		long bytes = 0;

@@ -30,7 +30,7 @@ public final class FeedSelector {
 	public static List<String> minimal(Collection<String> prefixes) {
 		List<String> kept = new ArrayList<>();
 		for (String prefix : prefixes.stream().sorted().toList()) {
-			if (kept.isEmpty() || !prefix.startsWith(kept.get(kept.size() - 1))) {
+			if (kept.isEmpty() || !prefix.startsWith(kept.getLast())) {
 				kept.add(prefix);
 			}
 		}

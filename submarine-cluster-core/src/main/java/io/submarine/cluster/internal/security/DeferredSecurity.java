@@ -62,7 +62,7 @@ public final class DeferredSecurity implements ConnectionSecurity {
 		@Override
 		protected void channelRead0(ChannelHandlerContext context, Object data) {
 			this.report.run();
-			var unused = context.close();
+			var _ = context.close();
 		}
 
 	}

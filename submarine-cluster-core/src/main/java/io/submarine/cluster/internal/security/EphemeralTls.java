@@ -64,7 +64,9 @@ final class EphemeralTls {
 		engine.setUseClientMode(connecting);
 		SSLParameters parameters = engine.getSSLParameters();
 		parameters.setProtocols(new String[] { "TLSv1.3" });
-		parameters.setAlgorithmConstraints(ExcludedGroups.WITH_SECRET);
+		// The unauthenticated peer chooses the group, and the other groups cost up to a
+		// hundred times as much CPU time.
+		parameters.setNamedGroups(new String[] { "x25519", "secp256r1" });
 		engine.setSSLParameters(parameters);
 		return engine;
 	}

@@ -66,7 +66,7 @@ final class HandshakeQueue {
 			// A channel has no remote address only if it is no longer connected.
 			if (channel.remoteAddress() instanceof InetSocketAddress remote) {
 				add(remote.getAddress(), task, inProgress.getAndSet(true));
-				var unused = channel.closeFuture().addListener((closed) -> discard(remote.getAddress(), task));
+				var _ = channel.closeFuture().addListener((closed) -> discard(remote.getAddress(), task));
 				this.thread.execute(this::drain);
 			}
 		};

@@ -88,7 +88,7 @@ public final class MutualTls implements ConnectionSecurity {
 				// for all streams to finish first.
 				ChannelHandlerContext tls = channel.pipeline().context(SslHandler.class);
 				if (tls != null) {
-					var unused = tls.close();
+					var _ = tls.close();
 				}
 			}
 		});
@@ -101,7 +101,7 @@ public final class MutualTls implements ConnectionSecurity {
 	 */
 	private boolean acceptAsServer(Channel channel, Certificate certificate) {
 		if (this.ofServers.putIfAbsent(channel, certificate) == null) {
-			var unused = channel.closeFuture().addListener((closed) -> this.ofServers.remove(channel));
+			var _ = channel.closeFuture().addListener((closed) -> this.ofServers.remove(channel));
 		}
 		return this.accepted.has(certificate);
 	}
@@ -244,7 +244,7 @@ public final class MutualTls implements ConnectionSecurity {
 				MutualTls.this.failures.warn("Could not establish a secure connection to " + message);
 				context.fireExceptionCaught(reason.equals(UNKNOWN_FAILURE) ? new IOException(message)
 						: new AuthenticationException(message));
-				var unused = context.close();
+				var _ = context.close();
 			}
 		}
 
@@ -282,7 +282,7 @@ public final class MutualTls implements ConnectionSecurity {
 				if (!TlsHandshakes.isClosed(completion.cause())) {
 					this.connection.rejected(describe(completion.cause()));
 				}
-				var unused = context.close();
+				var _ = context.close();
 			}
 		}
 

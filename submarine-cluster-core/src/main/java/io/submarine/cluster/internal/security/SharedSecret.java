@@ -100,8 +100,7 @@ public final class SharedSecret implements ConnectionSecurity {
 		catch (GeneralSecurityException | SSLException ex) {
 			throw new IllegalStateException(
 					"Cannot initialize shared secret authentication. It requires a JVM that supports TLS "
-							+ "1.3, ECDSA and X25519. Before Java 22, a runtime that is built with jlink "
-							+ "needs the module jdk.crypto.ec.",
+							+ "1.3, ECDSA and X25519.",
 					ex);
 		}
 	}
@@ -139,7 +138,7 @@ public final class SharedSecret implements ConnectionSecurity {
 	}
 
 	private static void send(ChannelHandlerContext context, byte[]... parts) {
-		var unused = context.writeAndFlush(Unpooled.wrappedBuffer(parts));
+		var _ = context.writeAndFlush(Unpooled.wrappedBuffer(parts));
 	}
 
 	private static byte[] readProof(ByteBuf in) {
@@ -220,7 +219,7 @@ public final class SharedSecret implements ConnectionSecurity {
 
 		void onTlsFailure(ChannelHandlerContext context, Throwable cause) {
 			if (TlsHandshakes.isClosed(cause)) {
-				var unused = context.close();
+				var _ = context.close();
 			}
 			else {
 				fail(context, Greeting.OTHER_MODE);
@@ -402,7 +401,7 @@ public final class SharedSecret implements ConnectionSecurity {
 			if (!this.ended) {
 				this.ended = true;
 				context.fireExceptionCaught(reason);
-				var unused = context.close();
+				var _ = context.close();
 			}
 		}
 
@@ -453,7 +452,7 @@ public final class SharedSecret implements ConnectionSecurity {
 				return;
 			}
 			this.connection.authenticated(client::equals);
-			var unused = context.write(Unpooled.wrappedBuffer(new byte[] { ACCEPTED }, own));
+			var _ = context.write(Unpooled.wrappedBuffer(new byte[] { ACCEPTED }, own));
 			context.pipeline().remove(DelayedWrites.class);
 			context.pipeline().remove(this);
 		}
@@ -469,7 +468,7 @@ public final class SharedSecret implements ConnectionSecurity {
 			send(context, new byte[] { answer });
 			// Close the connection from this handler to bypass the subsequent handlers,
 			// which would wait for a response from the peer.
-			var unused = context.close();
+			var _ = context.close();
 		}
 
 	}
@@ -502,7 +501,7 @@ public final class SharedSecret implements ConnectionSecurity {
 		@Override
 		public void handlerRemoved(ChannelHandlerContext context) {
 			if (this.delayed != null) {
-				var unused = this.delayed.removeAndWriteAll();
+				var _ = this.delayed.removeAndWriteAll();
 				context.flush();
 			}
 		}

@@ -64,7 +64,9 @@ public record TlsContext(SSLContext context, List<String> protocols, List<String
 			parameters.setCipherSuites(this.ciphers.toArray(String[]::new));
 		}
 		parameters.setApplicationProtocols(HTTP2);
-		parameters.setAlgorithmConstraints(ExcludedGroups.WITH_CERTIFICATES);
+		// The unauthenticated peer chooses the group, so the most expensive ones are left
+		// out. TLS 1.2 needs the curves that the user's certificates may use.
+		parameters.setNamedGroups(new String[] { "x25519", "secp256r1", "secp384r1", "secp521r1" });
 		return parameters;
 	}
 

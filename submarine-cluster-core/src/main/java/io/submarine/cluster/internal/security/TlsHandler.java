@@ -30,7 +30,7 @@ final class TlsHandler extends SslHandler {
 			super.close(context, promise);
 		}
 		else {
-			var unused = context.close(promise);
+			var _ = context.close(promise);
 		}
 	}
 

@@ -43,7 +43,7 @@ public final class Instrumentation {
 	 * observer is set.
 	 */
 	public long begin() {
-		return (this.observer != ServerObserver.NONE) ? Clock.SYSTEM.nanoTime() : 0;
+		return this.observer.equals(ServerObserver.NONE) ? 0 : Clock.SYSTEM.nanoTime();
 	}
 
 	void applied(long begin, Reply reply) {

@@ -122,7 +122,7 @@ public record StateView(ClusterState state) implements ReplicaView {
 		ListResult page = Keys.isTransient(prefix) ? ListResult.getDefaultInstance()
 				: this.state.list(prefix, after, limit);
 		List<StoredEntry> entries = page.getEntriesList().stream().map((entry) -> entry(entry, values)).toList();
-		return new Page(entries, page.getMore() ? entries.get(entries.size() - 1).key() : null);
+		return new Page(entries, page.getMore() ? entries.getLast().key() : null);
 	}
 
 	private static StoredEntry entry(Entry entry, boolean withValue) {

@@ -132,7 +132,7 @@ final class EvictedBuckets {
 		records.sort(Comparator.comparingLong(BucketRecord::seconds).thenComparingInt(BucketRecord::tokens).reversed());
 		List<BucketRecord> bounds = new ArrayList<>();
 		for (BucketRecord record : records) {
-			if (bounds.isEmpty() || record.tokens() > bounds.get(bounds.size() - 1).tokens()) {
+			if (bounds.isEmpty() || record.tokens() > bounds.getLast().tokens()) {
 				bounds.add(record);
 			}
 			if (bounds.size() > MAX_BOUNDS) {

@@ -162,7 +162,7 @@ record RetainedFeed(TreePMap<Long, FeedBlock> full, FeedBlock.Open tail, long st
 			open = open.with((int) ++newest & MASK, item);
 			size += item.getSerializedSize();
 		}
-		long revision = items.get(items.size() - 1).getRevision();
+		long revision = items.getLast().getRevision();
 		return new RetainedFeed(blocks, open, this.start, newest, this.trimmedTo, revision, size, this.complete);
 	}
 

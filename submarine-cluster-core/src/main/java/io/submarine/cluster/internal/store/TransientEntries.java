@@ -76,7 +76,7 @@ public final class TransientEntries {
 	public TransientEntries(ClusterClient client, Duration operationTimeout, int maxPending) {
 		this.client = client;
 		this.operationTimeout = operationTimeout;
-		int size = Math.max(1, Math.min(MAX_WRITES_PER_QUOTA, maxPending / 16));
+		int size = Math.clamp(maxPending / 16, 1, MAX_WRITES_PER_QUOTA);
 		Quotas.ALL.forEach((quota) -> this.windows.put(quota, new WriteWindow(client, size)));
 	}
 

@@ -96,7 +96,7 @@ final class WriteWindow {
 				write = next(slots);
 			}
 			else {
-				var unused = done.thenRun(Callbacks.logged(() -> send(next(slots))));
+				var _ = done.thenRun(Callbacks.logged(() -> send(next(slots))));
 				write = next(0);
 			}
 		}

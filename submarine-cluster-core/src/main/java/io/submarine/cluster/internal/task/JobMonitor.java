@@ -144,7 +144,7 @@ public final class JobMonitor {
 			.setIdPrefix(allOwn ? prefix : "")
 			.setWithRuns(true)
 			.build();
-		var unused = this.calls.query("read the time", TaskQuery.newBuilder())
+		var _ = this.calls.query("read the time", TaskQuery.newBuilder())
 			.thenAcceptBoth(this.calls.select(selection, Query.Consistency.LOCAL), this::update)
 			.whenComplete((done, failure) -> {
 				this.blind = failure != null;

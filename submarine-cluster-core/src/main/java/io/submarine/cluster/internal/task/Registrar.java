@@ -169,7 +169,7 @@ final class Registrar {
 			return;
 		}
 		this.busy = true;
-		var unused = request.whenCompleteAsync((reply, failure) -> {
+		var _ = request.whenCompleteAsync((reply, failure) -> {
 			if (failure != null) {
 				completeFlushes();
 				report(Callbacks.unwrap(failure));

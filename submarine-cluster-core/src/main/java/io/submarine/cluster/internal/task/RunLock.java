@@ -73,7 +73,7 @@ final class RunLock implements SettlingLock {
 	@Override
 	public void onLost(Runnable callback) {
 		this.hasCallbacks = true;
-		var unused = this.lost.thenAcceptAsync(Callbacks.logged((isLost) -> {
+		var _ = this.lost.thenAcceptAsync(Callbacks.logged((isLost) -> {
 			if (isLost) {
 				callback.run();
 			}

@@ -121,7 +121,7 @@ final class Runs {
 		if (this.active.putIfAbsent(token, run) != null) {
 			return;
 		}
-		var unused = run.result.thenAccept((result) -> {
+		var _ = run.result.thenAccept((result) -> {
 			long millis = TimeUnit.NANOSECONDS.toMillis(this.loop.clock().nanoTime() - run.claimedNanos);
 			this.loop.execute(
 					() -> ended(run, result.setKey(task.getKey()).setToken(token).setDurationMillis(millis).build()));
@@ -134,7 +134,7 @@ final class Runs {
 	}
 
 	private void dispatchWhenSettled(Run run, Handler handler) {
-		var unused = run.lock.whenSettled().thenAccept(Callbacks.logged((held) -> {
+		var _ = run.lock.whenSettled().thenAccept(Callbacks.logged((held) -> {
 			if (held) {
 				dispatch(run, handler);
 			}
@@ -168,7 +168,7 @@ final class Runs {
 
 	private void unlessEnded(Run run, Duration delay, Runnable step) {
 		Loop.Task timer = this.loop.schedule(step, TimeUnit.NANOSECONDS.convert(delay));
-		var unused = run.result.thenRun(timer::cancel);
+		var _ = run.result.thenRun(timer::cancel);
 	}
 
 	private void notStarted(Run run, String why) {

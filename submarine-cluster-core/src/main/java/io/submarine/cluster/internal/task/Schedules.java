@@ -59,7 +59,7 @@ public final class Schedules {
 
 	/** Converts a duration, and saturates because Long.MAX_VALUE is a common delay. */
 	public static long millis(Duration duration) {
-		return Math.max(0, Math.min(TimeUnit.MILLISECONDS.convert(duration), TaskKeys.MAX_MILLIS));
+		return Math.clamp(TimeUnit.MILLISECONDS.convert(duration), 0, TaskKeys.MAX_MILLIS);
 	}
 
 	/** Converts the stored schedule of a recurring task back. */

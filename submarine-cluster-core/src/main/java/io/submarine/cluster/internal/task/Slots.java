@@ -4,6 +4,7 @@ import java.time.Duration;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.Map;
+import java.util.Objects;
 
 import io.submarine.cluster.internal.protocol.Work;
 import io.submarine.cluster.internal.support.concurrent.Loop;
@@ -80,7 +81,7 @@ final class Slots {
 		if (!this.waiting.isEmpty()) {
 			Run next = this.waiting.keySet().iterator().next();
 			this.taken.put(next, now);
-			this.waiting.remove(next).run();
+			Objects.requireNonNull(this.waiting.remove(next)).run();
 		}
 	}
 

@@ -82,7 +82,7 @@ record TaskCalls(ClusterClient client, Duration timeout) {
 					return CompletableFuture.completedFuture(found);
 				}
 				return select(selection.toBuilder()
-					.setAfter(found.get(found.size() - 1).getTask().getKey().getId())
+					.setAfter(found.getLast().getTask().getKey().getId())
 					.setLimit(Math.max(0, selection.getLimit() - page.getTasksCount()))
 					.build(), consistency, found);
 			}, this.client.ownTasks());

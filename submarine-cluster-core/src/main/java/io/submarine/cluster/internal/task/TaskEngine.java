@@ -140,7 +140,7 @@ public final class TaskEngine {
 
 	private CompletableFuture<Void> limited(CompletableFuture<Void> future) {
 		Loop.Task timer = this.loop.schedule(() -> future.complete(null), this.settings.timeout());
-		var unused = future.thenRun(timer::cancel);
+		var _ = future.thenRun(timer::cancel);
 		return future;
 	}
 

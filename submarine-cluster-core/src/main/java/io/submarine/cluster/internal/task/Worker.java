@@ -231,7 +231,7 @@ final class Worker {
 		this.busy = true;
 		this.stale = false;
 		this.first = false;
-		var unused = response.whenComplete((reply, failure) -> this.loop.execute(() -> {
+		var _ = response.whenComplete((reply, failure) -> this.loop.execute(() -> {
 			this.busy = false;
 			if (failure == null) {
 				then.accept(reply);

@@ -85,7 +85,7 @@ final class WorkerLease {
 		if (current() != null || !this.requesting.compareAndSet(false, true)) {
 			return;
 		}
-		var unused = this.calls.isSupported()
+		var _ = this.calls.isSupported()
 			.thenComposeAsync((supported) -> supported ? grant() : CompletableFuture.completedFuture(false), this.loop)
 			.whenComplete((granted, failure) -> {
 				if (failure == null && !granted && this.unsupported.incrementAndGet() == QUIET_ATTEMPTS) {

@@ -400,7 +400,7 @@ public final class Topics implements ClusterTopics, TopicTransport.Observer {
 
 	/** Runs a task once this instance has published or subscribed. */
 	public void whenUsed(Runnable task) {
-		var unused = this.firstUse.thenRun(task).exceptionally((failure) -> {
+		var _ = this.firstUse.thenRun(task).exceptionally((failure) -> {
 			logger.warn("Failed to set up the monitoring of topics. Messages are still delivered.", failure);
 			return null;
 		});

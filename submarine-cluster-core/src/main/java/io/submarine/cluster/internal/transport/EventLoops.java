@@ -34,7 +34,7 @@ final class EventLoops implements AutoCloseable {
 	 * price is a smaller share of the CPU time while the application is busy, so repeat
 	 * the long form of CpuStarvationTests if you change this number.
 	 */
-	private static final int THREADS = Math.max(1, Math.min(4, Runtime.getRuntime().availableProcessors() / 2));
+	private static final int THREADS = Math.clamp(Runtime.getRuntime().availableProcessors() / 2, 1, 4);
 
 	private final int threads;
 
@@ -144,7 +144,7 @@ final class EventLoops implements AutoCloseable {
 			catch (InterruptedException ex) {
 				Thread.currentThread().interrupt();
 			}
-			var unused = this.loops.shutdownGracefully(0, CLOSE_SECONDS, TimeUnit.SECONDS);
+			var _ = this.loops.shutdownGracefully(0, CLOSE_SECONDS, TimeUnit.SECONDS);
 			try {
 				if (StreamSupport.stream(this.loops.spliterator(), false).noneMatch(EventExecutor::inEventLoop)) {
 					this.loops.awaitTermination(CLOSE_SECONDS, TimeUnit.SECONDS);

@@ -106,11 +106,11 @@ final class GrpcServer {
 	private void stopAccepting() {
 		List<Executor> threads = this.workers.threads();
 		CountDownLatch done = new CountDownLatch(threads.size());
-		var unused = this.listening.join()
+		var _ = this.listening.join()
 			.close()
 			.addListener((closed) -> threads.forEach((thread) -> thread.execute(done::countDown)));
 		try {
-			var unusedResult = done.await(SETUP_SECONDS, TimeUnit.SECONDS);
+			var _ = done.await(SETUP_SECONDS, TimeUnit.SECONDS);
 		}
 		catch (InterruptedException ex) {
 			Thread.currentThread().interrupt();

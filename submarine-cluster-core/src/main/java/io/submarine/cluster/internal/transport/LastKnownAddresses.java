@@ -63,7 +63,7 @@ final class LastKnownAddresses {
 		}
 		CompletableFuture<List<InetAddress>> result = new CompletableFuture<>();
 		Loop.Task timeout = this.scheduler.schedule(() -> result.complete(last), SLOW_LOOK_UP, Runnable::run);
-		var unused = lookUp.thenAccept((found) -> {
+		var _ = lookUp.thenAccept((found) -> {
 			timeout.cancel();
 			result.complete(found.isEmpty() ? last : found);
 			if (found.isEmpty()) {

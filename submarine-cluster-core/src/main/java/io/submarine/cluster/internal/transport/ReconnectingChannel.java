@@ -331,7 +331,7 @@ public final class ReconnectingChannel {
 	 * once all streams are accepted. Called on the event loop.
 	 */
 	void accepted(ManagedChannel from) {
-		if (from != this.channel || this.lost) {
+		if (!from.equals(this.channel) || this.lost) {
 			return;
 		}
 		this.expected--;
@@ -357,7 +357,7 @@ public final class ReconnectingChannel {
 	}
 
 	private void lost(ManagedChannel from, Status reason, @Nullable String otherServer) {
-		if (from == this.channel && !this.lost) {
+		if (from.equals(this.channel) && !this.lost) {
 			this.lost = true;
 			if (otherServer != null && !otherServer.equals(this.reached)) {
 				log.info(
@@ -464,7 +464,7 @@ public final class ReconnectingChannel {
 	 * @throws InterruptedException if the thread is interrupted while waiting
 	 */
 	public void awaitFirstAttempt(Duration timeout) throws InterruptedException {
-		var unused = this.firstAttempt.await(timeout.toNanos(), TimeUnit.NANOSECONDS);
+		var _ = this.firstAttempt.await(timeout.toNanos(), TimeUnit.NANOSECONDS);
 	}
 
 	/**

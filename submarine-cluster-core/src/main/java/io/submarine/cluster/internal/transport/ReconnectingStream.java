@@ -135,7 +135,7 @@ public abstract class ReconnectingStream<Q, R, A> {
 	}
 
 	final boolean isPending(PendingRequest<A> request) {
-		return this.pending.get(request.id) == request;
+		return request.equals(this.pending.get(request.id));
 	}
 
 	/**

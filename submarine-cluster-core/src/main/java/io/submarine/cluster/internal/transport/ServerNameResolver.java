@@ -87,7 +87,7 @@ final class ServerNameResolver extends NameResolverProvider {
 			@Override
 			public void start(Listener2 listener) {
 
-				var unused = ADDRESSES.resolve(server.host()).thenAccept(Callbacks.logged((found) -> {
+				var _ = ADDRESSES.resolve(server.host()).thenAccept(Callbacks.logged((found) -> {
 					if (found.isEmpty()) {
 						Objects.requireNonNull(args.getArg(ON_UNKNOWN_HOST)).run();
 					}

@@ -169,7 +169,7 @@ public final class LockingInterpreterStarter implements InterpreterStarter {
 					"Cannot start interpreter group '%s' because no server is available to run it".formatted(groupId),
 					null);
 		}
-		Exception last = failures.get(failures.size() - 1);
+		Exception last = failures.getLast();
 		NotAppliedException failure = new NotAppliedException(Reason.SERVER_UNAVAILABLE,
 				"Starting interpreter group '%s' failed on %s servers. Cause of the last failure: %s".formatted(groupId,
 						failures.size(), last),

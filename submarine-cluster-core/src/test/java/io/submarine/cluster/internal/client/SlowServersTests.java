@@ -86,7 +86,7 @@ class SlowServersTests {
 			if (!request.hasKeepAlive()) {
 				return Fault.NONE;
 			}
-			var unused = network.schedule(() -> this.servers.held.remove().run(), Duration.ofMillis(3_800).toNanos());
+			var _ = network.schedule(() -> this.servers.held.remove().run(), Duration.ofMillis(3_800).toNanos());
 			return Fault.ANSWER_HELD;
 		});
 		LeaseKeeper keeper = keepLeaseWithTheDefaultsOfALock();
@@ -124,7 +124,7 @@ class SlowServersTests {
 			this.time.advance(Duration.ofMillis(100));
 			int connections = five.connections().size();
 			five.script((server, request) -> request.hasKeepAlive() ? Fault.ANSWER_HELD : Fault.NONE);
-			var unused = embedded.keepAlive(this.lease, LIMIT);
+			var _ = embedded.keepAlive(this.lease, LIMIT);
 			this.time.advance(Duration.ofSeconds(8));
 			assertThat(five.held).hasSizeGreaterThan(2);
 			assertThat(five.connections()).hasSize(connections);

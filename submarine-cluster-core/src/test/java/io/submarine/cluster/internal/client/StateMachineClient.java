@@ -267,7 +267,7 @@ public final class StateMachineClient implements ClusterClient {
 		Command.Builder command = change.hasPut() ? Command.newBuilder().setPut(change.getPut())
 				: Command.newBuilder().setDelete(change.getDelete());
 		CompletableFuture<Long> result = new CompletableFuture<>();
-		var unused = write(what, command.build(), Duration.ofHours(1)).whenComplete((reply, failure) -> {
+		var _ = write(what, command.build(), Duration.ofHours(1)).whenComplete((reply, failure) -> {
 			if (failure != null) {
 				result.completeExceptionally(failure);
 			}

@@ -155,7 +155,7 @@ class WriteQueueTests {
 		Attempt sent = this.queue.admit(write);
 		assertThat(this.queue.abandon(write)).isTrue();
 		PendingWrite again = this.queue.revive(new RequestId(SESSION, sent.number), (what, command) -> write("a"));
-		var unused = this.queue.finish(sent, Reply.getDefaultInstance());
+		var _ = this.queue.finish(sent, Reply.getDefaultInstance());
 		assertThat(next()).as("sent again, below what is acknowledged").isNull();
 		assertThat(again.state).isEqualTo(PendingWrite.State.DONE);
 	}

@@ -20,10 +20,10 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-import org.springframework.aot.generate.ClassNameGenerator;
 import org.springframework.aot.generate.DefaultGenerationContext;
 import org.springframework.aot.generate.GeneratedFiles.Kind;
 import org.springframework.aot.generate.InMemoryGeneratedFiles;
+import org.springframework.aot.generate.NameGenerator;
 import org.springframework.beans.factory.support.RootBeanDefinition;
 import org.springframework.context.ApplicationContextInitializer;
 import org.springframework.context.aot.ApplicationContextAotGenerator;
@@ -60,7 +60,7 @@ class AheadOfTimeTests {
 	void listenerMethodsReceiveEventsInAnAotProcessedContext() throws Exception {
 		InMemoryGeneratedFiles files = new InMemoryGeneratedFiles();
 		DefaultGenerationContext generation = new DefaultGenerationContext(
-				new ClassNameGenerator(ClassName.get(AheadOfTimeTests.class)), files);
+				new NameGenerator(ClassName.get(AheadOfTimeTests.class)), files);
 		ClassName initializer = new ApplicationContextAotGenerator().processAheadOfTime(application(), generation);
 		generation.writeGeneratedContent();
 

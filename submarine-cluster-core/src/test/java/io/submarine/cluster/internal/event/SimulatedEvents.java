@@ -110,7 +110,7 @@ public final class SimulatedEvents {
 		public void start() {
 			this.run = new ListenerRun(LISTENER, this.events, this.position, this.delivery, (ended) -> {
 			}, (onTerminated) -> new LoopExecutor(this.loop, onTerminated));
-			var unused = this.run.positioned().thenRun(this.onPositioned);
+			var _ = this.run.positioned().thenRun(this.onPositioned);
 			this.run.begin();
 		}
 

@@ -6,8 +6,6 @@ import io.submarine.cluster.internal.protocol.LocalServer;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.condition.EnabledForJreRange;
-import org.junit.jupiter.api.condition.JRE;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.mockito.BDDMockito.given;
@@ -77,7 +75,6 @@ class SlowListenerTests {
 	}
 
 	@Test
-	@EnabledForJreRange(min = JRE.JAVA_21)
 	void listenerRunsOnAVirtualThreadWhenVirtualThreadsAreEnabled() throws Exception {
 		this.listeners.virtualThreads = true;
 		RecordingHandler handler = new RecordingHandler() {

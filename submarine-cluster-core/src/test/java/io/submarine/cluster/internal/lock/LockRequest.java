@@ -28,10 +28,10 @@ public final class LockRequest {
 	public void end() {
 		HeldLock lock = this.waiter.giveUp();
 		if (lock != null) {
-			var unused = lock.release();
+			var _ = lock.release();
 		}
 		else {
-			var unused = this.queues.cancel(this.waiter);
+			var _ = this.queues.cancel(this.waiter);
 		}
 	}
 

@@ -41,7 +41,7 @@ class LongLockWaitWarningTests {
 		acquireBoth(this.a, "x", proceed, "y");
 		acquireBoth(this.b, "y", proceed, "x");
 		for (int i = 0; i < 3; i++) {
-			var unused = this.threads.submit(() -> this.a.acquire("x"));
+			var _ = this.threads.submit(() -> this.a.acquire("x"));
 		}
 		this.cluster.awaitWaiters(3);
 		proceed.complete(null);
@@ -64,7 +64,7 @@ class LongLockWaitWarningTests {
 	}
 
 	private void acquireBoth(TicketLocks locks, String first, CompletableFuture<?> proceed, String second) {
-		var unused = this.threads.submit(() -> {
+		var _ = this.threads.submit(() -> {
 			locks.acquire(first);
 			proceed.join();
 			locks.acquire(second);

@@ -209,7 +209,7 @@ class TicketLocksTests {
 		Waiter middle = this.b.queues.enqueue(new Waiter("x", Waiter.Kind.WAITING, ""));
 		middle.answered.join();
 		var last = waiting(process("c", LONG), "x");
-		var unused = this.b.queues.cancel(middle);
+		var _ = this.b.queues.cancel(middle);
 		await().until(() -> queue("x").equals(List.of("a", "c")));
 		assertThat(last).isNotDone();
 		int reads = this.client.queries().size();
@@ -224,7 +224,7 @@ class TicketLocksTests {
 		Waiter first = this.b.queues.enqueue(new Waiter("x", Waiter.Kind.WAITING, ""));
 		var second = waiting(this.b, "x");
 		var later = waiting(process("c", LONG), "x");
-		var unused = this.b.queues.cancel(first);
+		var _ = this.b.queues.cancel(first);
 		holder.close();
 		assertThat(second).succeedsWithin(LONG);
 		assertThat(later).isNotDone();
@@ -440,7 +440,7 @@ class TicketLocksTests {
 				line.get(id).answered.join();
 			}
 			else if (random.nextBoolean()) {
-				var unused = locks.queues.cancel(leaving);
+				var _ = locks.queues.cancel(leaving);
 			}
 			else {
 				long lease = leaseOf(locks.tickets("x", false).get("x").get(queue("x").indexOf(id)).key());

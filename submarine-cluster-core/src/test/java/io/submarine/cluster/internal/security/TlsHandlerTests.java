@@ -30,7 +30,7 @@ class TlsHandlerTests {
 					return;
 				}
 				closing.channel.releaseOutbound();
-				var unused = closing.channel.pipeline().close();
+				var _ = closing.channel.pipeline().close();
 				closing.channel.runPendingTasks();
 				assertThat(closing.channel.isOpen()).as("open after step %s", steps).isFalse();
 				assertThat(closing.channel.outboundMessages()).as("sent after step %s", steps).isEmpty();
@@ -46,7 +46,7 @@ class TlsHandlerTests {
 		EphemeralTls tls = new EphemeralTls();
 		try (Side closing = new Side(tls.engine(clientCloses)); Side peer = new Side(tls.engine(!clientCloses))) {
 			advance(closing, peer, MAX_STEPS);
-			var unused = closing.channel.pipeline().close();
+			var _ = closing.channel.pipeline().close();
 			closing.sendTo(peer);
 			assertThat(peer.handler.sslCloseFuture().isSuccess()).isTrue();
 		}

@@ -119,7 +119,7 @@ class ForeignProtocolTests {
 				.isOne());
 		ProvenConnection.expectClosed(this.attacked.port(), settings(), bytes);
 		assertThat(this.attacked.port().stats().refused()).containsEntry(ConnectionRefusal.HOSTILE,
-				(settings().security() == ConnectionSecurity.NONE) ? 2L : 1L);
+				settings().security().equals(ConnectionSecurity.NONE) ? 2L : 1L);
 		this.attacked.assertUnharmed();
 	}
 

@@ -43,7 +43,7 @@ final class ProvenConnection extends ChannelInboundHandlerAdapter {
 	@Override
 	public void channelActive(ChannelHandlerContext context) {
 		this.authenticated.set(true);
-		var unused = context.writeAndFlush(Unpooled.wrappedBuffer(this.bytes));
+		var _ = context.writeAndFlush(Unpooled.wrappedBuffer(this.bytes));
 	}
 
 	@Override

@@ -28,9 +28,6 @@ public final class Footprint {
 	/** The options for a small container. */
 	private static final List<String> JVM = List.of("-Xmx256m", "-XX:+UseSerialGC");
 
-	/** The first JDK that creates an AOT cache in one run. */
-	private static final int AOT_CACHE = 25;
-
 	private final Path home;
 
 	private final Path temporary;
@@ -128,14 +125,12 @@ public final class Footprint {
 		for (Variant variant : order) {
 			Map<Figure, Double> figures = launch(variant, settle, window);
 			figures.put(Figure.JARS, variant.jars().stream().mapToLong((jar) -> jar.toFile().length()).sum() / 1e6);
-			if (Runtime.version().feature() >= AOT_CACHE) {
-				Path cache = this.temporary.resolve(variant.title() + ".aot");
-				if (!Files.exists(cache)) {
-					launch(variant, Duration.ZERO, Duration.ZERO, "-XX:AOTCacheOutput=" + cache);
-				}
-				figures.put(Figure.CACHED_STARTUP, Objects.requireNonNull(
-						launch(variant, Duration.ZERO, Duration.ZERO, "-XX:AOTCache=" + cache).get(Figure.STARTUP)));
+			Path cache = this.temporary.resolve(variant.title() + ".aot");
+			if (!Files.exists(cache)) {
+				launch(variant, Duration.ZERO, Duration.ZERO, "-XX:AOTCacheOutput=" + cache);
 			}
+			figures.put(Figure.CACHED_STARTUP, Objects.requireNonNull(
+					launch(variant, Duration.ZERO, Duration.ZERO, "-XX:AOTCache=" + cache).get(Figure.STARTUP)));
 			variant.runs().add(figures);
 			System.out.printf(Locale.ROOT, "Round %d: %s started in %.0f ms%n", number + 1, variant.title(),
 					figures.get(Figure.STARTUP));

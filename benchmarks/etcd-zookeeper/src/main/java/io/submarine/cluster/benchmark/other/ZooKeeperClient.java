@@ -146,7 +146,7 @@ public final class ZooKeeperClient implements Store {
 	public <T> AutoCloseable watch(String key, Class<T> type, Consumer<T> listener) throws Exception {
 		Watcher watcher = (event) -> {
 			if (event.getType() == Watcher.Event.EventType.NodeDataChanged) {
-				var unused = getLocal(key, type).thenAccept(listener);
+				var _ = getLocal(key, type).thenAccept(listener);
 			}
 		};
 		this.client.addWatch("/" + key, watcher, AddWatchMode.PERSISTENT);

@@ -93,7 +93,7 @@ final class Slice {
 						.sleep(Slice.this.start + this.calls++ * Slice.this.interval - System.nanoTime());
 				}
 				long begun = System.nanoTime();
-				var unused = Slice.this.operation.call(this.index)
+				var _ = Slice.this.operation.call(this.index)
 					.whenComplete((result, failure) -> completed(begun, failure));
 			}
 			catch (Exception ex) {

@@ -110,7 +110,7 @@ final class Deployment implements AutoCloseable {
 		List<String> roles = system.equals("server") ? List.of("caller", "partner", "server")
 				: List.of("server", "server", "server");
 		for (int i = 0; i < servers.size(); i++) {
-			var unused = application(system, roles.get(i), list, "--submarine.cluster.self=" + servers.get(i));
+			var _ = application(system, roles.get(i), list, "--submarine.cluster.self=" + servers.get(i));
 		}
 		if (system.equals("server")) {
 			this.caller = this.processes.get(0);
@@ -140,7 +140,7 @@ final class Deployment implements AutoCloseable {
 		String prefix = Map.of("jraft", "plain.Plain", "zookeeper", "other.ZooKeeper", "etcd", "other.Etcd")
 			.get(system);
 		for (String self : servers) {
-			var unused = system.equals("etcd") ? launch("harness", "server.NativeServer", etcd(self, servers))
+			var _ = system.equals("etcd") ? launch("harness", "server.NativeServer", etcd(self, servers))
 					: launch(module, prefix + "Server", List.of(self, all, data()));
 		}
 		this.caller = launch(module, prefix + "Client", List.of(all));

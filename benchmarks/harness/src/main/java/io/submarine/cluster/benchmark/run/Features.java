@@ -197,7 +197,7 @@ public final class Features {
 			.with("folder", deployment.folder());
 		Message run = Message.of("run").with("interval", row.cold ? COLD_INTERVAL.toMillis() : 0);
 		List<Child> begun = new ArrayList<>();
-		try (AutoCloseable unused = () -> ask(begun, Message.of("end"))) {
+		try (AutoCloseable _ = () -> ask(begun, Message.of("end"))) {
 			begun.add(deployment.caller());
 			String port = ask(deployment.caller(), prepare.with("listens", partner.isEmpty())).text("port");
 			partner.ifPresent(begun::add);

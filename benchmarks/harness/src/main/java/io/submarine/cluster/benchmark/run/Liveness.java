@@ -194,7 +194,7 @@ public final class Liveness {
 
 	private void killMembers(TestCluster cluster) {
 		long lostBefore = cluster.askClient(Message.of("members")).number("lost");
-		Child killed = this.swarms.remove(this.swarms.size() - 1);
+		Child killed = this.swarms.removeLast();
 		long start = System.nanoTime();
 		killed.close();
 		Message seen = await("removals", cluster, (members) -> members.number("lost") - lostBefore >= this.killed);
@@ -229,6 +229,8 @@ public final class Liveness {
 		return cluster.askClient(Message.of("members"));
 	}
 
+	@SuppressWarnings("AnnotateFormatMethod") // The harness lacks the jar of that
+												// annotation.
 	static void say(String what, String format, Object... values) {
 		System.out.printf(Locale.ROOT, "%-34s %s%n", what, String.format(Locale.ROOT, format, values));
 	}

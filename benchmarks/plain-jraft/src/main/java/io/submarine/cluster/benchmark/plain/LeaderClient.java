@@ -67,7 +67,7 @@ final class LeaderClient {
 
 	private void attempt(Request request, long end, CompletableFuture<Reply> result) {
 		Endpoint asked = this.leader;
-		CompletableFuture<Reply> unused = send(asked, request).whenComplete((reply, failure) -> {
+		var _ = send(asked, request).whenComplete((reply, failure) -> {
 			if (reply != null && reply.done()) {
 				result.complete(reply);
 			}

@@ -125,9 +125,9 @@ public final class MemberSwarm {
 	}
 
 	private void heartbeat(int number, SwarmMember member, long pause) {
-		var unused = this.thread.schedule(() -> {
+		var _ = this.thread.schedule(() -> {
 			if (member.isLost()) {
-				var unusedRegistration = register(number);
+				var _ = register(number);
 			}
 			else {
 				heartbeat(number, member, HeartbeatSettings.DEFAULT.nanosToNextHeartbeat(System.currentTimeMillis()));
@@ -172,7 +172,7 @@ public final class MemberSwarm {
 	private void sampleUsage() {
 		Duration interval = HeartbeatSettings.DEFAULT.interval();
 		UsageSampler sampler = new UsageSampler(interval, Duration.ofSeconds(30), null);
-		var unused = this.thread.scheduleAtFixedRate(() -> this.usage = sampler.get(), 0, interval.toNanos(),
+		var _ = this.thread.scheduleAtFixedRate(() -> this.usage = sampler.get(), 0, interval.toNanos(),
 				TimeUnit.NANOSECONDS);
 	}
 

@@ -42,7 +42,7 @@ final class SwarmLink {
 	}
 
 	synchronized void lost(Connection failed) {
-		if (this.connection == failed) {
+		if (failed.equals(this.connection)) {
 			this.server = (this.server + 1) % this.servers.size();
 			this.connection = this.connector.connect(this.servers.get(this.server));
 			failed.close();

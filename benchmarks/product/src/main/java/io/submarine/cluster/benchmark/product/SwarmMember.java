@@ -101,7 +101,7 @@ final class SwarmMember {
 		long sentAt = System.nanoTime();
 		Connection to = this.link.present();
 		AtomicBoolean ended = new AtomicBoolean();
-		var unused = this.thread.schedule(() -> {
+		var _ = this.thread.schedule(() -> {
 			if (ended.compareAndSet(false, true)) {
 				again(asked);
 			}
@@ -146,7 +146,7 @@ final class SwarmMember {
 	/** Repeats the request at the same server, which may only be slow. */
 	private void again(KeepAlive asked) {
 		long pause = Math.max(SHORTEST_PAUSE, this.backOff.pause(System.nanoTime()));
-		var unused = this.thread.schedule(() -> send(asked), pause, TimeUnit.NANOSECONDS);
+		var _ = this.thread.schedule(() -> send(asked), pause, TimeUnit.NANOSECONDS);
 	}
 
 }

@@ -96,7 +96,7 @@ public final class ClientMain {
 			.<CompletableFuture<?>>mapToObj((call) -> metadata.submit("footprint/submitted/" + call, "z"))
 			.toList();
 		submitted.forEach(CompletableFuture::join);
-		var unused = context.getBean(ClusterMembers.class).await(MEMBER, LIMIT).orElseThrow();
+		var _ = context.getBean(ClusterMembers.class).await(MEMBER, LIMIT).orElseThrow();
 		while (seen.get() < 3 * CALLS) {
 			LockSupport.parkNanos(1_000_000);
 		}

@@ -66,7 +66,7 @@ class DegradedServerProcessTests extends ClusterUnderLoad {
 			await().atMost(ClusterProcesses.LIMIT).until(() -> {
 				// Send a read, because a server calls the leader only when it has a
 				// request to serve.
-				var unused = this.cluster.probe(sick)
+				var _ = this.cluster.probe(sick)
 					.send(CallRequest.newBuilder()
 						.setId(1)
 						.setQuery(Query.newBuilder().setGet(Get.newBuilder().setKey("key")))

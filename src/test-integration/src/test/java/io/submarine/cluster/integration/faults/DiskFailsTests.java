@@ -61,7 +61,7 @@ class DiskFailsTests {
 
 	private static void submitMoreThanThat(ClusterMetadataTemplate client) {
 		for (int i = 0; i < 8; i++) {
-			var unused = client.submit("large/" + i, new byte[60_000]);
+			var _ = client.submit("large/" + i, new byte[60_000]);
 		}
 	}
 

@@ -58,7 +58,7 @@ final class LeaderKills implements BeforeAllCallback, AfterEachCallback, AfterAl
 		for (int server = 0; server < SERVERS; server++) {
 			this.cluster.awaitLogged(server, ListeningServerMain.LISTENING);
 		}
-		var unused = this.cluster.client("watching")
+		var _ = this.cluster.client("watching")
 			.watch(this.load.prefix(), String.class, this.watch, WatchOptions.fromNow());
 		this.load.start(this.metadata, 3, 1).start(this.cluster.client("other"), 3, 1);
 		this.publisher = new PublishingClient(this.listener.client());

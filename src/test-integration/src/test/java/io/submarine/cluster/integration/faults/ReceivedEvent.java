@@ -45,7 +45,7 @@ record ReceivedEvent(long revision, String id) {
 		return lives.stream()
 			.flatMap(List::stream)
 			.distinct()
-			.sorted(Comparator.comparing(ReceivedEvent::revision))
+			.sorted(Comparator.comparingLong(ReceivedEvent::revision))
 			.toList();
 	}
 

@@ -132,7 +132,8 @@ class ServerMovedTests {
 
 	/** Writes the hosts file that the JVMs of this test read at each look-up. */
 	private void name(String address) throws IOException {
-		// DNS is case-insensitive, but JDK 17 matches the hosts file case-sensitively, so
+		// DNS is case-insensitive, but the JDK matches the hosts file case-sensitively,
+		// so
 		// list every spelling.
 		Stream<String> spellings = Stream.of("");
 		for (int at = 0; at < NAME.length(); at++) {

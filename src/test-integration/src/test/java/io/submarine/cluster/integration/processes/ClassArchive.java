@@ -44,7 +44,7 @@ final class ClassArchive {
 			Path folder = Files.createDirectories(FOLDER).resolve(checksum(sources));
 			try (FileChannel lock = FileChannel.open(folder.resolveSibling(folder.getFileName() + ".lock"),
 					StandardOpenOption.CREATE, StandardOpenOption.WRITE)) {
-				var unused = lock.lock();
+				var _ = lock.lock();
 				if (!Files.exists(folder.resolve(CLASSES))) {
 					FileSystemUtils.deleteRecursively(folder);
 					maker.accept(Files.createDirectory(folder));

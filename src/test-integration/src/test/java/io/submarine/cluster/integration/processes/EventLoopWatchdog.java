@@ -111,7 +111,7 @@ final class EventLoopWatchdog {
 	 * stack trace distinguishes the two, and it cannot change until the loop runs again.
 	 */
 	private void checkFileAccess(Thread loop) {
-		long cpuTime = this.management.getThreadCpuTime(loop.getId());
+		long cpuTime = this.management.getThreadCpuTime(loop.threadId());
 		Stall before = this.stalls.get(loop);
 		int intervals = (before != null && before.cpuTime() == cpuTime) ? before.intervals() + 1 : 0;
 		this.stalls.put(loop, new Stall(cpuTime, intervals));
@@ -141,7 +141,7 @@ final class EventLoopWatchdog {
 	 * owner. A wait then proves a fault only if the owner is waiting for a file.
 	 */
 	private boolean lockOwnerAccessesFile(Thread loop) {
-		ThreadInfo waiter = this.management.getThreadInfo(loop.getId());
+		ThreadInfo waiter = this.management.getThreadInfo(loop.threadId());
 		ThreadInfo owner = (waiter != null && waiter.getLockOwnerId() > 0)
 				? this.management.getThreadInfo(waiter.getLockOwnerId(), Integer.MAX_VALUE) : null;
 		List<StackTraceElement> stack = (owner != null) ? List.of(owner.getStackTrace()) : List.of();

@@ -77,7 +77,7 @@ public final class Jvm {
 		List<String> jars = new ArrayList<>();
 		for (Path source : sources) {
 			Path jar = Files.isDirectory(source) ? folder.resolve(jars.size() + ".jar") : source;
-			if (jar != source) {
+			if (!jar.equals(source)) {
 				assertThat(ToolProvider.findFirst("jar")
 					.orElseThrow()
 					.run(System.out, System.err, "cMf", jar.toString(), "-C", source.toString(), ".")).isZero();

@@ -67,7 +67,7 @@ public class ListeningServerMain {
 			.properties("submarine.cluster.self=" + arguments[0], "submarine.server.addr=" + arguments[1],
 					"submarine.cluster.data-dir=" + arguments[2])
 			.run(Arrays.copyOfRange(arguments, 3, arguments.length));
-		var unused = context.getBean(ClusterEventListeners.class)
+		var _ = context.getBean(ClusterEventListeners.class)
 			.positioned(ClusterProcesses.CLUSTER)
 			.thenRun(() -> System.out.println(LISTENING));
 		EventLoopWatchdog.startIfEnabled();

@@ -79,7 +79,7 @@ public final class SampleServers {
 		this.ports = FreePorts.next(2 * SERVERS);
 		try (FileChannel turn = FileChannel.open(Path.of("target/sample-start.lock"), StandardOpenOption.CREATE,
 				StandardOpenOption.WRITE)) {
-			var unused = turn.lock();
+			var _ = turn.lock();
 			IntStream.range(0, SERVERS).forEach((server) -> this.processes.add(startProcess(server)));
 			IntStream.range(0, SERVERS).forEach(this::awaitReady);
 		}

@@ -63,7 +63,7 @@ final class Entries {
 			for (StoredEntry entry : page.entries()) {
 				if (selection.isFound(entry.key())) {
 					if (found.size() == selection.limit()) {
-						return new ReplicaView.Page(found, found.get(found.size() - 1).key());
+						return new ReplicaView.Page(found, found.getLast().key());
 					}
 					found.add(entry);
 				}

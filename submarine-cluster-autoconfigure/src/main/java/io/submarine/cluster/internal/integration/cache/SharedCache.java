@@ -235,6 +235,7 @@ final class SharedCache implements Cache {
 		});
 	}
 
+	@SuppressWarnings("ReferenceEquality") // An equal value comes from another caller.
 	private boolean holds(Object key, @Nullable Object value) {
 		ValueWrapper present = this.local.get(key);
 		return present != null && present.get() == value;

@@ -172,7 +172,7 @@ final class LockInterceptor implements MethodInterceptor {
 			CompletableFuture<@Nullable Object> copy = new CompletableFuture<>();
 			Runnable stageCompleted = hold.addStage();
 			CallingThread.handOver(hold.lock);
-			var unused = stage.whenCompleteAsync(Callbacks.logged((value, failure) -> {
+			var _ = stage.whenCompleteAsync(Callbacks.logged((value, failure) -> {
 				boolean held = failure == null && ThreadLocks.awaitSettled(hold.lock);
 				stageCompleted.run();
 				if (!held) {

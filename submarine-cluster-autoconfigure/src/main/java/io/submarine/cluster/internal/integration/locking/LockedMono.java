@@ -74,7 +74,7 @@ record LockedMono(ClusterLocks locks, String name, LockedMethod method, ProxyMet
 			})
 			.copy();
 		// Canceling the copy stops the wait, but does not affect a call that has started.
-		var unused = result.whenComplete((value, failure) -> turn.cancel(false));
+		var _ = result.whenComplete((value, failure) -> turn.cancel(false));
 		return result;
 	}
 

@@ -30,7 +30,7 @@ final class ReactiveTransactionLock implements TransactionSynchronization {
 			this.acquired.complete(scope);
 			return this.completed.thenCompose((done) -> scope.close());
 		});
-		var unused = this.released.whenComplete((value, failure) -> {
+		var _ = this.released.whenComplete((value, failure) -> {
 			if (failure != null) {
 				this.acquired.completeExceptionally(failure);
 			}

@@ -66,6 +66,7 @@ final class StaleEntities implements SessionEventListener {
 	}
 
 	@Override
+	@SuppressWarnings("ReferenceEquality") // A refresh replaces the array.
 	public void flushStart() {
 		for (Object entity : new ArrayList<>(this.loadedBeforeLock.keySet())) {
 			Object[] loaded = this.loadedBeforeLock.get(entity);

@@ -103,7 +103,7 @@ final class SharedBuckets {
 		Call<T> call = new Call<>(command, strict);
 		Loop.Task timer = this.entries.scheduler()
 			.schedule(() -> call.timeOut(this.timeout), this.timeout, this.entries.steps());
-		var unused = call.result.whenComplete((result, failure) -> timer.cancel());
+		var _ = call.result.whenComplete((result, failure) -> timer.cancel());
 		boolean idle;
 		synchronized (this) {
 			idle = !this.waiting.containsKey(hash);
@@ -136,7 +136,7 @@ final class SharedBuckets {
 		// The read is part of the chain, so that the round also ends if it throws. The
 		// steps run on engine threads, because they neither block nor call the
 		// application.
-		var unused = CompletableFuture.completedFuture(key)
+		var _ = CompletableFuture.completedFuture(key)
 			.thenCompose((same) -> this.entries.lookUp(WHAT, key, this.timeout))
 			.thenCompose((found) -> update(key, found, calls))
 			.whenComplete(Callbacks.logged((applied, failure) -> {

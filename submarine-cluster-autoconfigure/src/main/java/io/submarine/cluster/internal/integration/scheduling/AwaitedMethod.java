@@ -115,7 +115,7 @@ record AwaitedMethod(Object bean, Method method) {
 
 		@Override
 		public void onSubscribe(Subscription subscription) {
-			var unused = whenComplete((completed, failure) -> {
+			var _ = whenComplete((completed, failure) -> {
 				if (isCancelled()) {
 					subscription.cancel();
 				}

@@ -368,6 +368,7 @@ final class ClusterSession implements Session {
 			return mode != SaveMode.ON_SET_ATTRIBUTE || this.name.startsWith(SCOPED_BEAN);
 		}
 
+		@SuppressWarnings("ReferenceEquality") // An equal object is a replacement too.
 		void set(Object value) {
 			// A constant is the same object even if the caller has not read it from the
 			// session.

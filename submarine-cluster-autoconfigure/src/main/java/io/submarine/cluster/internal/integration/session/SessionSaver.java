@@ -79,15 +79,14 @@ final class SessionSaver {
 	private void renew(StoredSession stored, SessionChanges changes) {
 		String id = stored.record().id();
 		if (this.renewing.add(id)) {
-			var unused = SessionStore.DONE.thenCompose((done) -> write(stored, changes))
-				.whenComplete((result, failure) -> {
-					this.renewing.remove(id);
-					if (failure != null) {
-						this.renewalLog.warn(
-								"Failed to renew an HTTP session. The session can expire early unless a later request renews it. Cause: "
-										+ SessionStore.unwrap(failure).getMessage());
-					}
-				});
+			var _ = SessionStore.DONE.thenCompose((done) -> write(stored, changes)).whenComplete((result, failure) -> {
+				this.renewing.remove(id);
+				if (failure != null) {
+					this.renewalLog.warn(
+							"Failed to renew an HTTP session. The session can expire early unless a later request renews it. Cause: "
+									+ SessionStore.unwrap(failure).getMessage());
+				}
+			});
 		}
 	}
 

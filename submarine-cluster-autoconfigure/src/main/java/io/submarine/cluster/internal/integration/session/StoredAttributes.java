@@ -86,7 +86,7 @@ public interface StoredAttributes {
 		CompletableFuture<Runnable> lock(Services services, Duration wait) {
 			CompletableFuture<Runnable> acquired = new CompletableFuture<>();
 			String lockName = this.name + "/" + TransientEntries.hash(this.createdMillis + "/" + this.user);
-			var unused = services.locks().withLock(lockName, wait, services.transientEntries().steps(), (lock) -> {
+			var _ = services.locks().withLock(lockName, wait, services.transientEntries().steps(), (lock) -> {
 				CompletableFuture<Boolean> released = new CompletableFuture<>();
 				acquired.complete(() -> released.complete(true));
 				return released;

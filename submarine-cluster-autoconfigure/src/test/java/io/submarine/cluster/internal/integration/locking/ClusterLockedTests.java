@@ -229,7 +229,7 @@ class ClusterLockedTests {
 
 	@Test
 	void returningAnIncompleteFutureThatIsNotACompletionStageLogsAWarning(CapturedOutput output) {
-		Future<Integer> unused = this.orders.locked(7, () -> new FutureTask<>(() -> 1));
+		var _ = this.orders.locked(7, () -> new FutureTask<>(() -> 1));
 		assertThat(output).contains("Orders.locked: The method returned a Future that has not completed");
 	}
 

@@ -56,7 +56,7 @@ class LockedFutureTests extends LockingTestSupport {
 	}
 
 	private void startWorkThatFinishesDuringTheNextWait(Runnable lastStep) {
-		var unused = this.service.waiting(() -> this.work);
+		var _ = this.service.waiting(() -> this.work);
 		Thread caller = Thread.currentThread();
 		new Thread(() -> {
 			await().until(() -> caller.getState() == Thread.State.TIMED_WAITING);

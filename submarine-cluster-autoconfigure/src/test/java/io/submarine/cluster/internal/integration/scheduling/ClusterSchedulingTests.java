@@ -325,7 +325,7 @@ class ClusterSchedulingTests {
 						if (scheduler == null) {
 							return super.scheduleCronTask(task);
 						}
-						var unused = scheduler.schedule(new DelegatingErrorHandlingRunnable(task.getRunnable(),
+						var _ = scheduler.schedule(new DelegatingErrorHandlingRunnable(task.getRunnable(),
 								TaskUtils.LOG_AND_PROPAGATE_ERROR_HANDLER), task.getTrigger());
 						return null;
 					}

@@ -480,7 +480,8 @@ class RegisteredJobsTests {
 		@Bean
 		ObservationRegistry observations() {
 			ObservationRegistry registry = ObservationRegistry.create();
-			registry.observationConfig().observationHandler(new DefaultMeterObservationHandler(this.meters));
+			registry.observationConfig()
+				.observationHandler(DefaultMeterObservationHandler.builder(this.meters).build());
 			return registry;
 		}
 

@@ -185,15 +185,14 @@ public final class FeedFollower {
 				end();
 				return;
 			}
-			var unused = FeedFollower.this.reader.read()
-				.whenComplete(Callbacks.logged((found, failure) -> execute(() -> {
-					if (failure != null) {
-						failed(Callbacks.unwrap(failure));
-					}
-					else {
-						Callbacks.guard(() -> follow(found), this::failed);
-					}
-				})));
+			var _ = FeedFollower.this.reader.read().whenComplete(Callbacks.logged((found, failure) -> execute(() -> {
+				if (failure != null) {
+					failed(Callbacks.unwrap(failure));
+				}
+				else {
+					Callbacks.guard(() -> follow(found), this::failed);
+				}
+			})));
 		}
 
 		void follow(Start start) {

@@ -37,7 +37,7 @@ public final class ListMemory {
 		CompletableFuture<Boolean> ended = new CompletableFuture<>();
 		PrefixReader reader = new PrefixReader(client, client::query, (page) -> count(page, ended));
 		CompletableFuture<QueryReply> result = new CompletableFuture<>();
-		var unused = reader.read(what, query, timeout).whenComplete((reply, failure) -> {
+		var _ = reader.read(what, query, timeout).whenComplete((reply, failure) -> {
 			// The memory is released first, because the caller may list again at once.
 			ended.complete(true);
 			Callbacks.<QueryReply>completing(result).accept(reply, failure);
@@ -52,7 +52,7 @@ public final class ListMemory {
 	private @Nullable String count(ScanPage page, CompletableFuture<?> ended) {
 		long bytes = page.getSerializedSize() + (long) ENTRY_BYTES * page.getEntriesCount();
 		long total = this.used.addAndGet(bytes);
-		var unused = ended.thenRun(() -> this.used.addAndGet(-bytes));
+		var _ = ended.thenRun(() -> this.used.addAndGet(-bytes));
 		if (total <= this.maxBytes) {
 			return null;
 		}

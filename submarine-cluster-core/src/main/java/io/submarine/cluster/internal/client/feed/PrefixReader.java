@@ -53,7 +53,7 @@ public record PrefixReader(ClusterClient client, QuerySender queries, Function<S
 		Query whole = query.hasList()
 				? query.toBuilder().setList(query.getList().toBuilder().setLimit(Integer.MAX_VALUE)).build() : query;
 		CompletableFuture<QueryReply> result = new CompletableFuture<>();
-		var unused = this.queries.query(what, whole, timeout).whenComplete(Callbacks.logged((reply, failure) -> {
+		var _ = this.queries.query(what, whole, timeout).whenComplete(Callbacks.logged((reply, failure) -> {
 			if (failure != null) {
 				result.completeExceptionally(failure);
 			}
@@ -108,7 +108,7 @@ public record PrefixReader(ClusterClient client, QuerySender queries, Function<S
 			Scheduler timer = PrefixReader.this.client.scheduler();
 			Loop.Task end = timer.schedule(() -> fail("the timeout expired before all entries were received", null),
 					Duration.ofNanos(Math.max(1_000_000, deadline - timer.clock().nanoTime())), Runnable::run);
-			var unused = this.result.whenComplete((found, failure) -> end.cancel());
+			var _ = this.result.whenComplete((found, failure) -> end.cancel());
 			this.pages.request(1);
 		}
 

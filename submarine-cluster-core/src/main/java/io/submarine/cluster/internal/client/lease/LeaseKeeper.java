@@ -232,7 +232,7 @@ public final class LeaseKeeper {
 			// renewal can still extend it.
 			timeout = this.trusted;
 		}
-		var unused = this.renewal.send(timeout, this::isAlive).whenComplete(Callbacks.logged((ttlMillis, failure) -> {
+		var _ = this.renewal.send(timeout, this::isAlive).whenComplete(Callbacks.logged((ttlMillis, failure) -> {
 			if (failure != null) {
 				logger.debug("Failed to renew lease {}. The next renewal will be sent on schedule.", this.id, failure);
 			}

@@ -111,7 +111,7 @@ final class Committer {
 	private void submit(DirectWrite write) {
 		CompletableFuture<Reply> reply = this.submitter.submit(write.what, write.command, write.remaining());
 		this.queue.done(write);
-		var unused = reply.whenComplete(Callbacks.completing(write.result));
+		var _ = reply.whenComplete(Callbacks.completing(write.result));
 	}
 
 	private void commit(Batch batch) {

@@ -161,7 +161,7 @@ public final class ServerLifecycle<R extends Supervisor.Server> {
 	 */
 	public boolean tryRestartWith(R runtime, Runnable change) {
 		return tryTransition(() -> {
-			if (runtime != healthyRuntime()) {
+			if (!runtime.equals(healthyRuntime())) {
 				return false;
 			}
 			this.restarting = true;
@@ -211,7 +211,7 @@ public final class ServerLifecycle<R extends Supervisor.Server> {
 	public void restartSoonWith(R runtime, Runnable change) {
 		repeatInBackground(() -> {
 			try {
-				return tryRestartWith(runtime, change) || runtime != healthyRuntime();
+				return tryRestartWith(runtime, change) || !runtime.equals(healthyRuntime());
 			}
 			catch (RuntimeException ex) {
 				// A failed startup has already been logged.

@@ -149,7 +149,7 @@ public final class Supervisor<S extends Supervisor.Server> {
 			}
 			server.failure().report(stall, null, false);
 		}
-		if (server != this.failed) {
+		if (!server.equals(this.failed)) {
 			takeOutOfService(server);
 		}
 		if (server.failure().isPermanent()) {
@@ -183,7 +183,7 @@ public final class Supervisor<S extends Supervisor.Server> {
 
 	private void lengthenPause() {
 		this.closedNanos = null;
-		this.pauseNanos = Math.min(Math.max(MIN_PAUSE_NANOS, 2 * this.pauseNanos), MAX_PAUSE_NANOS);
+		this.pauseNanos = Math.clamp(2 * this.pauseNanos, MIN_PAUSE_NANOS, MAX_PAUSE_NANOS);
 	}
 
 	private long startAgain(S server) {

@@ -117,7 +117,7 @@ public final class CommitNotifier {
 	@GuardedBy("this")
 	private void schedule() {
 		if (!this.scheduled) {
-			this.scheduled = this.loop.schedule(this::checkSeries, this.delayNanos) != Loop.Task.DROPPED;
+			this.scheduled = !this.loop.schedule(this::checkSeries, this.delayNanos).isDropped();
 			this.delayNanos = Math.min(2 * this.delayNanos, MAX_DELAY_NANOS);
 		}
 	}

@@ -101,7 +101,7 @@ public final class LeadershipTransfer {
 		// log entry is not committed yet, a transfer is already in progress, or no
 		// follower has responded yet.
 		String reason = status.isOk() ? lastReason : String.valueOf(status.getErrorMsg());
-		if (this.loop.schedule(() -> attempt(target, done, deadline, reason), RETRY_NANOS) == Loop.Task.DROPPED) {
+		if (this.loop.schedule(() -> attempt(target, done, deadline, reason), RETRY_NANOS).isDropped()) {
 			done.completeExceptionally(
 					new IllegalStateException("this server shut down before the leadership transfer completed"));
 		}

@@ -39,6 +39,7 @@ public final class NodeHandle {
 	 * {@link UnsupportedOperationException} for a method that is not a query, and an
 	 * {@link IllegalStateException} for a query while the server is not running.
 	 */
+	@SuppressWarnings("ReferenceEquality") // Implements equals.
 	public static Node to(Supplier<@Nullable Node> node) {
 		InvocationHandler handler = (proxy, method, arguments) -> {
 			if (method.getDeclaringClass() == Object.class) {

@@ -144,8 +144,7 @@ public final class RaftSettings {
 		// Limit the requests in flight, because JRaft reads the log entries for all of
 		// them in one go and sends no heartbeats while it does so.
 		long requests = heap / HEAP_PER_FOLLOWER / options.getMaxBodySize();
-		options.setMaxReplicatorInflightMsgs(
-				(int) Math.max(MIN_REQUESTS_IN_FLIGHT, Math.min(MAX_REQUESTS_IN_FLIGHT, requests)));
+		options.setMaxReplicatorInflightMsgs(Math.clamp(requests, MIN_REQUESTS_IN_FLIGHT, MAX_REQUESTS_IN_FLIGHT));
 		return options;
 	}
 
@@ -156,15 +155,15 @@ public final class RaftSettings {
 	private static NodeOptions withAdaptiveTimeouts(RaftNode node) {
 		return new NodeOptions() {
 
-			/**
+			/*
 			 * Returns the election timeout, which is shortened while the leader is known
 			 * to be down. For this long after the last message from the leader, JRaft
 			 * does not start an election.
-			 * <p>
+			 *
 			 * During a membership change, the leader gives up on a new voter that has not
-			 * responded for this long, so the timeout is extended. {@link JRaftNode}
-			 * extends the timeout of a follower, because JRaft also derives fixed
-			 * intervals from this value.
+			 * responded for this long, so the timeout is extended. JRaftNode extends the
+			 * timeout of a follower, because JRaft also derives fixed intervals from this
+			 * value.
 			 */
 			@Override
 			public int getElectionTimeoutMs() {
@@ -176,10 +175,10 @@ public final class RaftSettings {
 				return shortened ? Math.max(1, timeout / ElectionRules.FIRST_CANDIDATE_DIVISOR / 2) : timeout;
 			}
 
-			/**
+			/*
 			 * Returns the leader lease timeout. A leader steps down unless a majority has
 			 * responded to a request that was sent within this time.
-			 * <p>
+			 *
 			 * Each heartbeat is only sent after the response to the previous one, so this
 			 * timeout must cover two round trips, whereas a follower's election timeout
 			 * covers one. With a shorter timeout, a leader would step down while its

@@ -147,6 +147,7 @@ final class ReadIndexBatcher {
 		return reads;
 	}
 
+	@SuppressWarnings("ReferenceEquality") // The list identifies its round.
 	private void endRound(List<PendingRead> reads, long committed) {
 		synchronized (this) {
 			boolean current = this.round == reads;

@@ -34,7 +34,7 @@ public final class Replica {
 		List<Member> all = new ArrayList<>();
 		MembersResult page;
 		do {
-			String after = all.isEmpty() ? "" : all.get(all.size() - 1).getEntry().getKey();
+			String after = all.isEmpty() ? "" : all.getLast().getEntry().getKey();
 			page = state.members("", after, 0);
 			all.addAll(page.getMembersList());
 		}

@@ -146,7 +146,7 @@ record RuntimeVoterHost(ServerContext context, ServerAddress address, RaftNode n
 
 	@Override
 	public void transferLeadership() {
-		var unused = this.transfer.begin(null, this.context.settings().electionTimeout());
+		var _ = this.transfer.begin(null, this.context.settings().electionTimeout());
 	}
 
 	@Override

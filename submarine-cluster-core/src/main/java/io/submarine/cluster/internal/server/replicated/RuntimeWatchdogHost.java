@@ -96,7 +96,7 @@ record RuntimeWatchdogHost(RaftNode node, Replicators replicators, DataDirectory
 	@Override
 	public long cpuNanos(Thread thread) {
 		ThreadMXBean threads = ManagementFactory.getThreadMXBean();
-		return threads.isThreadCpuTimeSupported() ? threads.getThreadCpuTime(thread.getId()) : 0;
+		return threads.isThreadCpuTimeSupported() ? threads.getThreadCpuTime(thread.threadId()) : 0;
 	}
 
 	@Override

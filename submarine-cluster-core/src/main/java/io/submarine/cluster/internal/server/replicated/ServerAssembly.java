@@ -60,7 +60,6 @@ import io.submarine.cluster.internal.server.write.GroupCommit;
 import io.submarine.cluster.internal.state.ClusterState;
 import io.submarine.cluster.internal.state.DefaultLimits;
 import io.submarine.cluster.internal.support.concurrent.Clock;
-import io.submarine.cluster.internal.support.concurrent.Loop;
 import io.submarine.cluster.internal.support.concurrent.Scheduler;
 import io.submarine.cluster.internal.support.concurrent.Ticker;
 import io.submarine.cluster.internal.transport.ClusterPort;
@@ -331,10 +330,11 @@ final class ServerAssembly {
 	private void snapshot(Closure done, int checks) {
 		this.parts.rest().wake();
 		boolean waits = checks > 0 && this.parts.node().lastApplied() < this.parts.replica().appliedIndex()
-				&& this.parts.threads()
+				&& !this.parts.threads()
 					.timer()
 					.schedule(() -> this.parts.threads().background().execute(() -> snapshot(done, checks - 1)),
-							BATCH_CHECK_NANOS) != Loop.Task.DROPPED;
+							BATCH_CHECK_NANOS)
+					.isDropped();
 		if (!waits) {
 			this.parts.node().snapshot(done);
 		}

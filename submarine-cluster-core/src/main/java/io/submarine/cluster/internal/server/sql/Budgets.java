@@ -84,7 +84,7 @@ final class Budgets {
 		// that it has put, nor a logout that
 		// keeps the session, which puts a guest's session and deletes the user's index
 		// entry.
-		String deleted = operations.get(operations.size() - 1).getDelete().getKey();
+		String deleted = operations.getLast().getDelete().getKey();
 		if (deleted.equals(put.getKey()) || deleted.startsWith(Keys.PRINCIPALS)) {
 			return List.of();
 		}

@@ -50,7 +50,7 @@ record Ending(Kind kind, String reason) {
 
 		/** Registers an action, which runs on the reporting thread and must not block. */
 		void whenReported(Consumer<Ending> action) {
-			var unused = this.first.whenComplete(Callbacks.logged((ending, failure) -> action.accept(ending)));
+			var _ = this.first.whenComplete(Callbacks.logged((ending, failure) -> action.accept(ending)));
 		}
 
 	}

@@ -46,7 +46,7 @@ final class StateComparison {
 	void addTo(InstanceReport.Builder report) {
 		List<StateChecksum> checksums = this.own.recent();
 		if (!checksums.isEmpty()) {
-			report.setChecksum(checksums.get(checksums.size() - 1));
+			report.setChecksum(checksums.getLast());
 		}
 		report.setReloaded(this.reloaded.getAsBoolean());
 	}

@@ -56,7 +56,7 @@ final class LogIndex {
 	}
 
 	void removeAfter(long index) {
-		this.size = (int) Math.max(0, Math.min(this.size, index + 1 - this.first));
+		this.size = Math.clamp(index + 1 - this.first, 0, this.size);
 	}
 
 	/**

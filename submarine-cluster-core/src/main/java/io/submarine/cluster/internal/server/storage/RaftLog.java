@@ -540,7 +540,7 @@ final class RaftLog implements Closeable {
 	}
 
 	private LogFile lastFile() {
-		return this.files.get(this.files.size() - 1);
+		return this.files.getLast();
 	}
 
 	/**

@@ -275,81 +275,61 @@ public final class VoterDriver {
 	}
 
 	private void perform(Action action) {
-		if (action instanceof Action.SetVoters set) {
-			this.node.setVoters(set.voters());
-		}
-		else if (action instanceof Action.HoldElections elections) {
-			this.node.suspendElections(elections.hold());
-		}
-		else if (action instanceof Action.StartNode start) {
-			this.server.startNode(start.firstVoter());
-		}
-		else if (action instanceof Action.Join join) {
-			this.storage.storeIdentity(join.identity());
-			this.server.startNode(null);
-			observe((step) -> step.joined(join.identity()));
-		}
-		else if (action instanceof Action.ChangeVoters change) {
-			observe((step) -> step.changeBegins(change));
-			this.node.changeVoters(change.before(), change.after(),
-					(failure) -> observe((step) -> step.changeEnded(change, failure)));
-		}
-		else if (action instanceof Action.Announce announce) {
-			// Poll on another thread, because JRaft may be holding the lock of the Raft
-			// node on this thread.
-			this.blocking.execute(this::askOthers);
-			logger.info("A membership change has completed. The servers of cluster '{}' are now {}.",
-					this.run.displayName(), PeerIds.addresses(announce.voters()));
-		}
-		else if (action instanceof Action.Bootstrap bootstrap) {
-			IdentityFile first = this.storage.bootstrap(bootstrap.identity());
-			observe((step) -> step.bootstrapped(first));
-		}
-		else if (action instanceof Action.RememberData data) {
-			this.storage.rememberData(data.known());
-			observe((step) -> step.dataRemembered(data.known()));
-		}
-		else if (action instanceof Action.ReportDataLoss report) {
-			this.server.reportDataLoss(report.loss().message());
-		}
-		else if (action instanceof Action.Connect connect) {
-			this.transport.keepConnected(connect.others());
-			this.server.tickSoon();
-		}
-		else if (action instanceof Action.IgnoreBackup backup) {
-			this.storage.ignoreBackup(backup.reason());
-		}
-		else if (action instanceof Action.VoteWith vote) {
-			this.server.voteWith(vote.voters());
-		}
-		else if (action instanceof Action.BecomeClient client) {
-			this.server.becomeClient(client.reason().message(), client.leader(), client.term(), client.voters());
-		}
-		else if (action instanceof Action.Show show) {
-			show(Overviews.withLag(show.overview(), this.server.replicationLag(state().proposed())),
-					Decision.all(List.of(this.reports.checkAddresses(), show.waitingFor())));
-		}
-		else {
-			perform((Action.Plain) action);
-		}
-	}
-
-	private void perform(Action.Plain action) {
 		switch (action) {
-			case ASK_OTHERS -> askOthers();
-			case DECIDE_AGAIN -> decideSoon();
-			case CHECK_BACKUP -> this.storage.checkBackup();
-			case REFUSE_EMPTY_START -> throw this.storage.dataIsKnown();
-			case RESTART_AS_NEW -> {
+			case Action.SetVoters set -> this.node.setVoters(set.voters());
+			case Action.HoldElections elections -> this.node.suspendElections(elections.hold());
+			case Action.StartNode start -> this.server.startNode(start.firstVoter());
+			case Action.Join join -> {
+				this.storage.storeIdentity(join.identity());
+				this.server.startNode(null);
+				observe((step) -> step.joined(join.identity()));
+			}
+			case Action.ChangeVoters change -> {
+				observe((step) -> step.changeBegins(change));
+				this.node.changeVoters(change.before(), change.after(),
+						(failure) -> observe((step) -> step.changeEnded(change, failure)));
+			}
+			case Action.Announce announce -> {
+				// Poll on another thread, because JRaft may be holding the lock of the
+				// Raft node on this thread.
+				this.blocking.execute(this::askOthers);
+				logger.info("A membership change has completed. The servers of cluster '{}' are now {}.",
+						this.run.displayName(), PeerIds.addresses(announce.voters()));
+			}
+			case Action.Bootstrap bootstrap -> {
+				IdentityFile first = this.storage.bootstrap(bootstrap.identity());
+				observe((step) -> step.bootstrapped(first));
+			}
+			case Action.RememberData data -> {
+				this.storage.rememberData(data.known());
+				observe((step) -> step.dataRemembered(data.known()));
+			}
+			case Action.ReportDataLoss report -> this.server.reportDataLoss(report.loss().message());
+			case Action.Connect connect -> {
+				this.transport.keepConnected(connect.others());
+				this.server.tickSoon();
+			}
+			case Action.IgnoreBackup backup -> this.storage.ignoreBackup(backup.reason());
+			case Action.VoteWith vote -> this.server.voteWith(vote.voters());
+			case Action.BecomeClient client ->
+				this.server.becomeClient(client.reason().message(), client.leader(), client.term(), client.voters());
+			case Action.Show show ->
+				show(Overviews.withLag(show.overview(), this.server.replicationLag(state().proposed())),
+						Decision.all(List.of(this.reports.checkAddresses(), show.waitingFor())));
+			case Action.Plain.ASK_OTHERS -> askOthers();
+			case Action.Plain.DECIDE_AGAIN -> decideSoon();
+			case Action.Plain.CHECK_BACKUP -> this.storage.checkBackup();
+			case Action.Plain.REFUSE_EMPTY_START -> throw this.storage.dataIsKnown();
+			case Action.Plain.RESTART_AS_NEW -> {
 				logger.info("The cluster that this server was about to join no longer exists. The server is looking "
 						+ "for another cluster to join.");
 				this.storage.restartAsNew();
 			}
-			case ELECT_NOW -> this.node.electNow();
-			case RETIRE -> this.storage.retire();
-			case TRANSFER_LEADERSHIP -> this.server.transferLeadership();
-			case VOTE_WITH_LOGGED -> voteWithLogged();
-			case STORE_IDENTITY -> this.storage.storeIdentity(state().identity());
+			case Action.Plain.ELECT_NOW -> this.node.electNow();
+			case Action.Plain.RETIRE -> this.storage.retire();
+			case Action.Plain.TRANSFER_LEADERSHIP -> this.server.transferLeadership();
+			case Action.Plain.VOTE_WITH_LOGGED -> voteWithLogged();
+			case Action.Plain.STORE_IDENTITY -> this.storage.storeIdentity(state().identity());
 		}
 	}
 

@@ -2,6 +2,7 @@ package io.submarine.cluster.internal.server.write;
 
 import java.util.ArrayDeque;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
 import java.util.Queue;
 import java.util.concurrent.TimeUnit;
@@ -275,7 +276,7 @@ public final class GroupCommit {
 		long now = this.loop.clock().nanoTime();
 		long early = this.proposedNanos + this.spacingNanos - now;
 		if (this.inFlight > 0 && early > 0) {
-			this.scheduled = this.scheduled || this.loop.schedule(this::proposeScheduled, early) != Loop.Task.DROPPED;
+			this.scheduled = this.scheduled || !this.loop.schedule(this::proposeScheduled, early).isDropped();
 			return List.of();
 		}
 		List<PendingCommand> batch = new ArrayList<>(Math.min(this.queue.size(), 64));
@@ -299,7 +300,7 @@ public final class GroupCommit {
 			this.proposedNanos = now;
 			this.inFlight++;
 		}
-		return batch;
+		return Collections.unmodifiableList(batch);
 	}
 
 	private void proposeScheduled() {

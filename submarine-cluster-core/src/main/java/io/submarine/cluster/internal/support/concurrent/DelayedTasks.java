@@ -31,7 +31,7 @@ final class DelayedTasks {
 
 	synchronized Loop.Task add(Runnable task, long delayNanos) {
 		// Limit the delay to prevent an overflow.
-		Entry entry = new Entry(task, now() + Math.max(0, Math.min(delayNanos, Long.MAX_VALUE / 2)), this.added++);
+		Entry entry = new Entry(task, now() + Math.clamp(delayNanos, 0, Long.MAX_VALUE / 2), this.added++);
 		this.entries.add(entry);
 		return entry;
 	}

@@ -104,6 +104,10 @@ public interface Loop extends Executor {
 		 */
 		void cancel();
 
+		default boolean isDropped() {
+			return equals(DROPPED);
+		}
+
 	}
 
 }

@@ -108,6 +108,7 @@ final class RoundTrip {
 				+ found.text() + (this.mixed ? MIXED : "");
 	}
 
+	@SuppressWarnings("ReferenceEquality") // An application's equals is not trusted.
 	private @Nullable Difference compare(@Nullable Object original, @Nullable Object copy,
 			@Nullable Position position) {
 		if (original instanceof Optional<?> || copy instanceof Optional<?>) {
@@ -258,10 +259,13 @@ final class RoundTrip {
 	}
 
 	static boolean hasComparator(Object value) {
-		Comparator<?> order = (value instanceof SortedMap<?, ?> map) ? map.comparator()
-				: (value instanceof SortedSet<?> set) ? set.comparator()
-						: (value instanceof PriorityQueue<?> queue) ? queue.comparator()
-								: (value instanceof PriorityBlockingQueue<?> blocking) ? blocking.comparator() : null;
+		Comparator<?> order = switch (value) {
+			case SortedMap<?, ?> map -> map.comparator();
+			case SortedSet<?> set -> set.comparator();
+			case PriorityQueue<?> queue -> queue.comparator();
+			case PriorityBlockingQueue<?> blocking -> blocking.comparator();
+			default -> null;
+		};
 		return order != null && !order.equals(Comparator.naturalOrder());
 	}
 

@@ -74,7 +74,7 @@ final class StoredFields extends ValueSerializerModifier {
 	}
 
 	static boolean isJdkClass(Class<?> type) {
-		return type.getClassLoader() == null || type.getClassLoader() == ClassLoader.getPlatformClassLoader();
+		return type.getClassLoader() == null || type.getClassLoader().equals(ClassLoader.getPlatformClassLoader());
 	}
 
 	private static Set<String> ignored(SerializationConfig config, AnnotatedClass type) {

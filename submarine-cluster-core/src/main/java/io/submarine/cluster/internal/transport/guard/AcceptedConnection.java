@@ -168,7 +168,7 @@ public final class AcceptedConnection implements AuthenticationContext {
 	}
 
 	void onClose(Runnable task) {
-		var unused = this.channel.closeFuture().addListener((closed) -> task.run());
+		var _ = this.channel.closeFuture().addListener((closed) -> task.run());
 	}
 
 	/**
@@ -189,7 +189,7 @@ public final class AcceptedConnection implements AuthenticationContext {
 	 */
 	public void close() {
 		ChannelHandlerContext outermost = this.channel.pipeline().firstContext();
-		var unused = (outermost != null) ? outermost.close() : this.channel.close();
+		var _ = (outermost != null) ? outermost.close() : this.channel.close();
 	}
 
 	@Override

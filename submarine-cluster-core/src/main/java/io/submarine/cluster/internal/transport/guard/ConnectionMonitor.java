@@ -49,7 +49,7 @@ final class ConnectionMonitor extends ChannelDuplexHandler {
 	@Override
 	public void write(ChannelHandlerContext context, Object message, ChannelPromise promise) {
 		count(message, this.sent);
-		var unused = context.write(message, promise);
+		var _ = context.write(message, promise);
 	}
 
 	private static void count(Object message, LongAdder bytes) {
@@ -66,7 +66,7 @@ final class ConnectionMonitor extends ChannelDuplexHandler {
 			this.onSilentPeer.run();
 		}
 		this.closing = true;
-		var unused = context.close(promise);
+		var _ = context.close(promise);
 	}
 
 }

@@ -339,13 +339,13 @@ public final class PortGuard {
 				return 0;
 			}
 			int count = super.doReadMessages(accepted);
-			if (count > 0 && accepted.get(accepted.size() - 1) instanceof Channel channel && !admit(channel)) {
-				accepted.remove(accepted.size() - 1);
+			if (count > 0 && accepted.getLast() instanceof Channel channel && !admit(channel)) {
+				accepted.removeLast();
 				channel.unsafe().closeForcibly();
 				return 0;
 			}
 			if (count > 0) {
-				this.batch.add((Channel) accepted.get(accepted.size() - 1));
+				this.batch.add((Channel) accepted.getLast());
 			}
 			return count;
 		}
@@ -357,7 +357,7 @@ public final class PortGuard {
 		 */
 		private void pause() {
 			config().setAutoRead(false);
-			var unused = eventLoop().schedule(() -> {
+			var _ = eventLoop().schedule(() -> {
 				if (this.batch.stream().allMatch((channel) -> channel.isRegistered() || !channel.isOpen())) {
 					this.batch.clear();
 					config().setAutoRead(true);

@@ -125,19 +125,14 @@ final class GrpcRaftServer implements RpcServer {
 	}
 
 	private static @Nullable String group(Message request) {
-		if (request instanceof AppendEntriesRequest entries) {
-			return entries.getGroupId();
-		}
-		if (request instanceof ReadIndexRequest read) {
-			return read.getGroupId();
-		}
-		if (request instanceof RequestVoteRequest vote) {
-			return vote.getGroupId();
-		}
-		if (request instanceof TimeoutNowRequest timeout) {
-			return timeout.getGroupId();
-		}
-		return (request instanceof InstallSnapshotRequest snapshot) ? snapshot.getGroupId() : null;
+		return switch (request) {
+			case AppendEntriesRequest entries -> entries.getGroupId();
+			case ReadIndexRequest read -> read.getGroupId();
+			case RequestVoteRequest vote -> vote.getGroupId();
+			case TimeoutNowRequest timeout -> timeout.getGroupId();
+			case InstallSnapshotRequest snapshot -> snapshot.getGroupId();
+			default -> null;
+		};
 	}
 
 	/**

@@ -27,7 +27,7 @@ final class RaftCallbacks {
 	 * threads are busy.
 	 */
 	static final Executor SHARED = (task) -> {
-		var unused = RpcUtils.runInThread(task);
+		var _ = RpcUtils.runInThread(task);
 	};
 
 	private RaftCallbacks() {

@@ -331,7 +331,7 @@ public final class RaftTransport implements PeerConnections {
 		peers.forEach((link) -> link.invoke(RaftRequestType.STOPPING, StringValue.of(this.self.member()),
 				(response, failure) -> answers.countDown(), Runnable::run, REPORT_MILLIS));
 		try {
-			var unused = answers.await(ANNOUNCE_MILLIS, TimeUnit.MILLISECONDS);
+			var _ = answers.await(ANNOUNCE_MILLIS, TimeUnit.MILLISECONDS);
 		}
 		catch (InterruptedException ex) {
 			Thread.currentThread().interrupt();

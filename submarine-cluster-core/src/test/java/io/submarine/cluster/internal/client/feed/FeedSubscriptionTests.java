@@ -109,7 +109,7 @@ class FeedSubscriptionTests {
 	void blockingCallbackOnAnEndOfFeedLookupDoesNotDelayOtherLookups() {
 		CountDownLatch engine = new CountDownLatch(1);
 		this.client.beforeKeepAlive(() -> awaitUninterrupted(engine));
-		var unused = this.client.keepAlive(List.of(1L), Duration.ofSeconds(10));
+		var _ = this.client.keepAlive(List.of(1L), Duration.ofSeconds(10));
 		CountDownLatch slow = new CountDownLatch(1);
 		var chained = FeedEnd.find(this.client, Duration.ofSeconds(10)).thenAccept((end) -> awaitUninterrupted(slow));
 		engine.countDown();

@@ -93,11 +93,12 @@ class UnobservedCallsAllocateNothingTests {
 
 	private static long allocated() {
 		return ((ThreadMXBean) ManagementFactory.getThreadMXBean())
-			.getThreadAllocatedBytes(Thread.currentThread().getId());
+			.getThreadAllocatedBytes(Thread.currentThread().threadId());
 	}
 
 	// Compares the futures without AssertJ, whose allocations would distort the
 	// measurement.
+	@SuppressWarnings("ReferenceEquality")
 	private void assertSame(CompletableFuture<?> actual, CompletableFuture<?> expected) {
 		if (this.registry.isNoop() && actual != expected) {
 			throw new AssertionError("not passed on as it is");

@@ -51,7 +51,7 @@ class BackupTests {
 				long before = acknowledged.get();
 				ByteArrayOutputStream backup = new ByteArrayOutputStream() {
 
-					/** All keys change again in the middle of the backup. */
+					// All keys change again in the middle of the backup.
 					@Override
 					public synchronized void write(byte[] bytes, int offset, int length) {
 						if (size() > 0 && size() < 1000) {

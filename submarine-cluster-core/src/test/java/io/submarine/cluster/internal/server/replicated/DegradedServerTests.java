@@ -84,7 +84,7 @@ class DegradedServerTests {
 	void leaderWhoseDiskOrStateMachineHangsIsReplacedAndRejoinsLater(String method, String reason) {
 		JRaftClusterServer sick = leaderOf(3);
 		this.faults.hang(sick, method);
-		var unused = TestClient.of(sick).submit(TestClient.put("key", "before"));
+		var _ = TestClient.of(sick).submit(TestClient.put("key", "before"));
 		awaitFailure(sick, reason);
 		assertThat(sick.failure()).contains("submarine.cluster.stall-timeout");
 		awaitClosedPort(sick);
@@ -116,7 +116,7 @@ class DegradedServerTests {
 		long lease = client.grant(Duration.ofMinutes(5));
 		this.cluster.put("key", "before");
 		this.cluster.followers().forEach((follower) -> this.faults.hang(follower, "appendEntries"));
-		var unused = client.submit(TestClient.put("other", "pending"));
+		var _ = client.submit(TestClient.put("other", "pending"));
 		TestCluster.awaitStatus(leader, ClusterStatus.READ_ONLY);
 		assertThat(TestClient.await(client.submit(TestClient.put("key", "rejected"))).getRefusal().getMessage())
 			.contains("waiting for their disks");
@@ -137,7 +137,7 @@ class DegradedServerTests {
 		// Wait until JRaft has left the call that applied the previous log entry.
 		TestClient.await(server.takeSnapshot());
 		this.faults.slowDown(server, "onApply");
-		var unused = client.submit(TestClient.put("key", "slow"));
+		var _ = client.submit(TestClient.put("key", "slow"));
 		await().during(MIN_STALL_TIMEOUT.multipliedBy(2)).until(() -> server.failure() == null);
 		await().until(() -> client.keepAlive(lease).hasKeepAlive());
 		this.faults.heal();
@@ -220,7 +220,7 @@ class DegradedServerTests {
 		JRaftClusterServer server = leaderOf(1, MIN_STALL_TIMEOUT);
 		this.cluster.put("key", "\"before\"");
 		this.faults.hang(server, "appendEntries");
-		var unused = TestClient.of(server).submit(TestClient.put("key", "value"));
+		var _ = TestClient.of(server).submit(TestClient.put("key", "value"));
 		try (GrpcConnector connector = new GrpcConnector(TestCluster.NAME, "process", TransportSettings.DEFAULT);
 				RoutedClusterClient client = new RoutedClusterClient(
 						ClientSettings.of(TestCluster.NAME, "process", server.view().servers()), connector,
@@ -341,7 +341,7 @@ class DegradedServerTests {
 
 		});
 		try {
-			var unused = TestClient.of(server).submit(TestClient.put("lost", "value"));
+			var _ = TestClient.of(server).submit(TestClient.put("lost", "value"));
 		}
 		catch (OutOfMemoryError ex) {
 			// The error is thrown here, unless the thread of the previous write has

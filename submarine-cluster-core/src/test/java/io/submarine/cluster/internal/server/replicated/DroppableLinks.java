@@ -57,7 +57,7 @@ public final class DroppableLinks {
 	/** Delays the responses on the streams between servers from now on. */
 	void delay(Duration delay, ScheduledExecutorService oneThread) {
 		this.distance = (task) -> {
-			var unused = oneThread.schedule(task, delay.toNanos(), TimeUnit.NANOSECONDS);
+			var _ = oneThread.schedule(task, delay.toNanos(), TimeUnit.NANOSECONDS);
 		};
 	}
 

@@ -89,7 +89,7 @@ class LeaderLossTests {
 					.setNumber(sent.size() + 1L)
 					.build();
 				sent.add(next);
-				var unused = TestClient.of(leader).submit(next);
+				var _ = TestClient.of(leader).submit(next);
 				return leader.node().getLastLogIndex() - leader.node().getLastCommittedIndex() >= 3;
 			});
 		this.cluster.links().isolate(leader.address());

@@ -61,7 +61,7 @@ class LeaseHolderCutOffTests {
 	 */
 	private static void renew(JRaftClusterServer server, long lease, AtomicLong heldUntil) {
 		long sentAt = System.nanoTime();
-		var unused = TestClient.of(server)
+		var _ = TestClient.of(server)
 			.send(CallRequest.newBuilder().setKeepAlive(KeepAlive.newBuilder().addLeaseIds(lease)))
 			.thenAccept((reply) -> {
 				if (reply.hasKeepAlive() && reply.getKeepAlive().getTtlMillis(0) > 0) {

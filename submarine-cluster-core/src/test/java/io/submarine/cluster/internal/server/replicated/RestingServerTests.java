@@ -46,7 +46,7 @@ class RestingServerTests {
 			faults.hang(server, "onApply");
 			CompletionStage<Void> endOfRest = server.local().endOfRest();
 			assertThat(endOfRest).isNotDone();
-			var unused = TestClient.of(server).submit(TestClient.put("key", "value"));
+			var _ = TestClient.of(server).submit(TestClient.put("key", "value"));
 			assertThat(endOfRest).isDone();
 			assertThat(runtime.watchdog().nanosUntilCheck()).isEqualTo(Watchdog.PERIOD_NANOS);
 			TestCluster.eventually().untilAsserted(() -> assertThat(server.failure()).contains("has not applied"));

@@ -64,7 +64,7 @@ class HousekeeperTests extends LogTestSupport {
 	void serverThatLeavesHandsOverAtOnce() {
 		LogInstance first = start("a");
 		LogInstance second = start("b");
-		var unused = runtime(first).leave();
+		var _ = runtime(first).leave();
 		await(1, () -> second.server.view().role() == RaftRole.LEADER);
 		assertThat(second.server.view().servers()).containsExactly(second.server.address());
 	}
@@ -131,7 +131,7 @@ class HousekeeperTests extends LogTestSupport {
 			options.formatLevel = NEXT_LEVEL;
 			options.ready = false;
 		});
-		var unused = runtime(old).leave();
+		var _ = runtime(old).leave();
 		advance(5);
 		assertThat(state(upgraded).formatLevel()).isEqualTo(FormatLevel.NEWEST);
 		upgraded.server.applicationReady();

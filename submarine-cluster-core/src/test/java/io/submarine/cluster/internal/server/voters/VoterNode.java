@@ -243,7 +243,7 @@ abstract class VoterNode implements NodeAccess, PeerConnections, StorageAccess, 
 
 	private boolean hasLeader() {
 		VoterNode last = this.following;
-		return last != null && last.leader && last.running && last.node(this.peer) == this
+		return last != null && last.leader && last.running && equals(last.node(this.peer))
 				&& last.followers().contains(this.peer);
 	}
 
@@ -298,8 +298,8 @@ abstract class VoterNode implements NodeAccess, PeerConnections, StorageAccess, 
 			}
 			if (follower != null) {
 				alive.add(id);
-				if (follower == this || !this.network.mishap(5)) {
-					if (follower != this) {
+				if (equals(follower) || !this.network.mishap(5)) {
+					if (!equals(follower)) {
 						follower.copy(this);
 					}
 					matching.add(id);
@@ -453,7 +453,7 @@ abstract class VoterNode implements NodeAccess, PeerConnections, StorageAccess, 
 		// before this node can.
 		for (PeerId id : followers()) {
 			VoterNode next = node(id);
-			if (this.leader && next != null && next != this && !next.holdsElections
+			if (this.leader && next != null && !equals(next) && !next.holdsElections
 					&& next.disk.term <= this.disk.term) {
 				next.copy(this);
 				note("transfers leadership");

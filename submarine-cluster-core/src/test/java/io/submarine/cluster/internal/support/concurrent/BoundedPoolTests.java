@@ -36,7 +36,7 @@ class BoundedPoolTests {
 		for (int tasks = 1; tasks <= 8; tasks++) {
 			CountDownLatch running = new CountDownLatch(tasks);
 			for (int task = 0; task < tasks; task++) {
-				var unused = this.pool.submit(() -> {
+				var _ = this.pool.submit(() -> {
 					running.countDown();
 					return running.await(5, TimeUnit.MINUTES);
 				});

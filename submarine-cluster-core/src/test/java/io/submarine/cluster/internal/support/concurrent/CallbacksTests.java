@@ -18,13 +18,13 @@ class CallbacksTests {
 
 	@Test
 	void exceptionsAndErrorsOfAllKindsOfCallbacksAreLogged(CapturedOutput output) {
-		var unused = this.future.thenRun(Callbacks.logged(() -> {
+		var _ = this.future.thenRun(Callbacks.logged(() -> {
 			throw new OutOfMemoryError("in thenRun");
 		}));
-		unused = this.future.thenAccept(Callbacks.logged((value) -> {
+		var _ = this.future.thenAccept(Callbacks.logged((value) -> {
 			throw new IllegalStateException(value + " in thenAccept");
 		}));
-		var unusedToo = this.future.whenComplete(Callbacks.logged((value, failure) -> {
+		var _ = this.future.whenComplete(Callbacks.logged((value, failure) -> {
 			throw new IllegalStateException(value + " in whenComplete");
 		}));
 		this.future.complete("result");
@@ -34,7 +34,7 @@ class CallbacksTests {
 	@Test
 	void failureOfTheFutureIsPassedToTheCallbackAndIsNotLogged(CapturedOutput output) {
 		List<Throwable> failures = new ArrayList<>();
-		var unused = this.future.whenComplete(Callbacks.logged((value, failure) -> failures.add(failure)));
+		var _ = this.future.whenComplete(Callbacks.logged((value, failure) -> failures.add(failure)));
 		Throwable expected = new IllegalStateException("an expected failure");
 		this.future.completeExceptionally(expected);
 		assertThat(failures).containsExactly(expected);

@@ -164,7 +164,7 @@ class RemedyApplication implements WebSocketMessageBrokerConfigurer {
 	@Profile("!remedied")
 	ApplicationRunner reminders(TaskScheduler scheduler) {
 		return (arguments) -> {
-			var unused = scheduler.scheduleAtFixedRate(this.shared.reminderRuns::incrementAndGet, Duration.ofHours(1));
+			var _ = scheduler.scheduleAtFixedRate(this.shared.reminderRuns::incrementAndGet, Duration.ofHours(1));
 		};
 	}
 
