@@ -229,8 +229,7 @@ public final class Liveness {
 		return cluster.askClient(Message.of("members"));
 	}
 
-	@SuppressWarnings("AnnotateFormatMethod") // The harness lacks the jar of that
-												// annotation.
+	@SuppressWarnings("AnnotateFormatMethod") // The annotation is unavailable here.
 	static void say(String what, String format, Object... values) {
 		System.out.printf(Locale.ROOT, "%-34s %s%n", what, String.format(Locale.ROOT, format, values));
 	}

@@ -133,8 +133,7 @@ class ServerMovedTests {
 	/** Writes the hosts file that the JVMs of this test read at each look-up. */
 	private void name(String address) throws IOException {
 		// DNS is case-insensitive, but the JDK matches the hosts file case-sensitively,
-		// so
-		// list every spelling.
+		// so list every spelling.
 		Stream<String> spellings = Stream.of("");
 		for (int at = 0; at < NAME.length(); at++) {
 			char letter = NAME.charAt(at);
