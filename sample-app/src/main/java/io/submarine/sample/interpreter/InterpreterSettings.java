@@ -25,7 +25,8 @@ import org.springframework.util.unit.DataSize;
  * @param runLimit the maximum duration of a run
  * @param maxOutput the maximum size of a run's stored output, measured after JSON
  * encoding
- * @param javaOptions options for the JVM that runs Java paragraphs
+ * @param javaOptions options for the JVM that runs Java paragraphs. With the G1
+ * collector, JShell cannot survive a full heap.
  * @param python the executable that runs Python paragraphs
  */
 @ConfigurationProperties("sample.interpreter")
@@ -33,7 +34,7 @@ record InterpreterSettings(@DefaultValue("interpreter-1") String defaultGroup, @
 		@DefaultValue List<String> arguments, @DefaultValue("interpreters") Path logs,
 		@DefaultValue("60s") Duration startLimit, @DefaultValue("5m") Duration silenceLimit,
 		@DefaultValue("10m") Duration runLimit, @DefaultValue("32KB") DataSize maxOutput, @DefaultValue( {
-				"-Xmx256m", "-XX:TieredStopAtLevel=1", "-Dfile.encoding=UTF-8" }) List<String> javaOptions,
+				"-Xmx256m", "-XX:TieredStopAtLevel=1", "-XX:+UseSerialGC" }) List<String> javaOptions,
 		@DefaultValue("python3") String python){
 
 }

@@ -4,6 +4,7 @@ import java.io.PrintStream;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
 import java.util.function.Consumer;
+import java.util.stream.Stream;
 
 import jdk.jshell.JShell;
 import org.jspecify.annotations.Nullable;
@@ -21,6 +22,9 @@ public final class JavaRunner implements CodeRunner {
 	 * to start on a busy machine.
 	 */
 	private static final String ENGINE = "jdi:hostname(127.0.0.1),timeout(60000)";
+
+	/** Without these options, the encoding of the output would follow the locale. */
+	private static final List<String> UTF_8_OUTPUT = List.of("-Dstdout.encoding=UTF-8", "-Dstderr.encoding=UTF-8");
 
 	private static final List<String> IMPORTS = List.of("java.io.*", "java.math.*", "java.net.*", "java.nio.file.*",
 			"java.time.*", "java.util.*", "java.util.concurrent.*", "java.util.function.*", "java.util.regex.*",
@@ -59,7 +63,7 @@ public final class JavaRunner implements CodeRunner {
 	 * @param options the options for the child JVM
 	 */
 	public JavaRunner(List<String> options) {
-		this.options = List.copyOf(options);
+		this.options = Stream.concat(options.stream(), UTF_8_OUTPUT.stream()).toList();
 	}
 
 	/**

@@ -10,7 +10,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 class JavaRunnerTests extends CodeRunnerContract {
 
 	JavaRunnerTests() {
-		super(new JavaRunner(List.of("-Xmx64m", "-XX:TieredStopAtLevel=1", "-Dfile.encoding=UTF-8")));
+		// The last option simulates the locale of a minimal container.
+		super(new JavaRunner(
+				List.of("-Xmx64m", "-XX:TieredStopAtLevel=1", "-XX:+UseSerialGC", "-Dstdout.encoding=US-ASCII")));
 	}
 
 	@Override
