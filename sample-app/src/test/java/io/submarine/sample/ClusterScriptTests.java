@@ -27,7 +27,7 @@ class ClusterScriptTests {
 
 	private static final String JAVA = """
 			#!/usr/bin/env bash
-			[ "$1" != -version ] || { echo 'version "17"'; exit; }
+			[ "$1" != -version ] || { echo 'version "25"'; exit; }
 			echo "$@"
 			[[ "$*" != *addr=database:* ]] || { echo "password=$SPRING_DATASOURCE_PASSWORD"; exit; }
 			exec -a "java $*" sleep 60

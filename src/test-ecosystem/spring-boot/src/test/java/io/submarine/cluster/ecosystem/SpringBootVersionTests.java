@@ -59,6 +59,8 @@ class SpringBootVersionTests {
 
 	private static final String NAME = "--spring.application.name=shop";
 
+	private static final String OBJECT_METHODS = ".*\\.(equals\\(java.lang.Object\\)|(getClass|hashCode|toString)\\(\\))";
+
 	/**
 	 * The JDK, the optional libraries that are absent, and our classes that inherit from
 	 * theirs.
@@ -216,6 +218,8 @@ class SpringBootVersionTests {
 			.filter((target) -> !target.getOwner().getSimpleName().equals("SessionTimeout"))
 			.distinct()
 			.filter((target) -> target.resolveMember().isEmpty())
+			// ArchUnit does not know that an interface has the methods of Object.
+			.filter((target) -> !target.getFullName().matches(OBJECT_METHODS))
 			.map((target) -> target.getFullName())).isEmpty();
 	}
 
