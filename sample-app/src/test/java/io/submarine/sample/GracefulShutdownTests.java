@@ -51,7 +51,8 @@ class GracefulShutdownTests {
 		CompletableFuture<HttpResponse<String>> request = leader.client()
 			.sendAsync(HttpRequest.newBuilder(leader.uri("/slow")).build(), HttpResponse.BodyHandlers.ofString());
 		assertThat(slow.begun.await(30, TimeUnit.SECONDS)).isTrue();
-		CompletableFuture<Void> closing = CompletableFuture.runAsync(leader.context()::close);
+		CompletableFuture<Void> closing = CompletableFuture.runAsync(leader.context()::close,
+				Thread.ofPlatform()::start);
 		await().until(() -> directory.find(id).isEmpty());
 		assertThat(request).isNotDone();
 		assertThat(node.view().role()).isEqualTo(RaftRole.LEADER);

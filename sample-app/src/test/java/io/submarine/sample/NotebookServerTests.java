@@ -130,7 +130,8 @@ class NotebookServerTests {
 			CompletableFuture<JsonNode> trashed;
 			try (ClusterLock other = this.server.context().getBean(ClusterLocks.class).acquire("folders")) {
 				trashed = CompletableFuture.supplyAsync(
-						() -> browser.ask("MOVE_FOLDER_TO_TRASH", "{\"folder\":\"%s\"}".formatted(this.folder)));
+						() -> browser.ask("MOVE_FOLDER_TO_TRASH", "{\"folder\":\"%s\"}".formatted(this.folder)),
+						Thread.ofPlatform()::start);
 				await().during(Duration.ofMillis(300)).until(() -> other.isHeld() && !trashed.isDone());
 			}
 			assertThat(trashed.join().get("notes").asInt()).isOne();

@@ -108,9 +108,8 @@ class ParagraphRunsTests {
 		Note note = create("""
 				System.out.println("begun " + System.nanoTime());
 				Thread.sleep(3_600_000);""");
-		List<CompletableFuture<HttpResponse<String>>> clicks = Stream
-			.generate(() -> CompletableFuture
-				.supplyAsync(() -> (Math.random() < 0.5 ? server : interpreter).post(note.path(0), "")))
+		List<CompletableFuture<HttpResponse<String>>> clicks = Stream.generate(() -> CompletableFuture.supplyAsync(
+				() -> (Math.random() < 0.5 ? server : interpreter).post(note.path(0), ""), Thread.ofPlatform()::start))
 			.limit(6)
 			.toList();
 		assertThat(clicks).allSatisfy((click) -> assertThat(click.join().statusCode()).isEqualTo(202));

@@ -168,7 +168,7 @@ class ParagraphsTests {
 				ParagraphDraft draft = new ParagraphDraft(null, Integer.toString(i), null, null);
 				this.notes.replace(note.id(), new NoteDraft(null, null, List.of(draft, draft, draft)), null);
 			}
-		});
+		}, Thread.ofPlatform()::start);
 		List<String> torn = new ArrayList<>();
 		do {
 			List<String> texts = texts(note);

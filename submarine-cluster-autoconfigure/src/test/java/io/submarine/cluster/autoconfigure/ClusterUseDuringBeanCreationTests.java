@@ -166,7 +166,9 @@ class ClusterUseDuringBeanCreationTests {
 
 		Reader(ClusterMetadataOperations metadata, ClusterMembers members) {
 			assertThat(members.list()).isEmpty();
-			assertThat(CompletableFuture.supplyAsync(() -> metadata.get("settings", String.class)).join()).isEmpty();
+			assertThat(CompletableFuture
+				.supplyAsync(() -> metadata.get("settings", String.class), Thread.ofPlatform()::start)
+				.join()).isEmpty();
 		}
 
 	}

@@ -48,7 +48,7 @@ class ForeignClusterTests {
 				Cluster staging = context.getBean(Cluster.class);
 				awaitReason(staging, "does not join that cluster");
 				CompletableFuture<?> read = CompletableFuture
-					.supplyAsync(() -> staging.metadata().get("customer", String.class));
+					.supplyAsync(() -> staging.metadata().get("customer", String.class), Thread.ofPlatform()::start);
 
 				assertThatExceptionOfType(NotAppliedException.class)
 					.isThrownBy(() -> staging.metadata().put("customer", "test"));

@@ -113,7 +113,7 @@ class ConcurrentInterpreterStartTests {
 						Thread.onSpinWait();
 					}
 					return server.tryAcquire("interpreter/" + group, Duration.ZERO);
-				}));
+				}, Thread.ofPlatform()::start));
 			}
 			ClusterLock first = results.get(0).get(60, TimeUnit.SECONDS);
 			ClusterLock second = results.get(1).get(60, TimeUnit.SECONDS);
@@ -143,7 +143,7 @@ class ConcurrentInterpreterStartTests {
 			starts.add(CompletableFuture.supplyAsync(() -> starter.start("python-1", TestCluster.TIMEOUT, (start) -> {
 				launched.add(start);
 				this.members.add(LivingMember.startedFor(process, start));
-			})));
+			}), Thread.ofPlatform()::start));
 		}
 		CompletableFuture.allOf(starts.toArray(CompletableFuture[]::new)).get(60, TimeUnit.SECONDS);
 		assertThat(launched).hasSize(1);

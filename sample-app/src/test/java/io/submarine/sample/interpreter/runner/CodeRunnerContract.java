@@ -102,7 +102,7 @@ abstract class CodeRunnerContract {
 	}
 
 	private boolean end(String code, Runnable end) {
-		CompletableFuture<Boolean> running = CompletableFuture.supplyAsync(() -> run(code));
+		CompletableFuture<Boolean> running = CompletableFuture.supplyAsync(() -> run(code), Thread.ofPlatform()::start);
 		Awaitility.await().atMost(TIMEOUT).until(() -> output().contains("ing"));
 		Awaitility.await().atMost(TIMEOUT).until(() -> {
 			end.run();

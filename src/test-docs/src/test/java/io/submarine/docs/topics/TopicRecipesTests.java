@@ -73,7 +73,8 @@ class TopicRecipesTests {
 			.send(HttpRequest.newBuilder(third.uri("/news")).build(), HttpResponse.BodyHandlers.ofLines())
 			.body()) {
 			// The graceful shutdown would wait 30 seconds, and then abort the response.
-			assertThat(CompletableFuture.runAsync(third::stop)).succeedsWithin(Duration.ofSeconds(25));
+			assertThat(CompletableFuture.runAsync(third::stop, Thread.ofPlatform()::start))
+				.succeedsWithin(Duration.ofSeconds(25));
 			assertThat(lines).contains(":connected");
 		}
 	}

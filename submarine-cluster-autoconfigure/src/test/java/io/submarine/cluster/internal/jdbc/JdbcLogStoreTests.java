@@ -683,7 +683,7 @@ class JdbcLogStoreTests extends LogStoreContract {
 		JdbcLogStore store = new JdbcLogStore("shop", false, () -> application, () -> {
 		}, Duration.ofMinutes(1), Clock.SYSTEM);
 		this.resources.push(store);
-		CompletableFuture<Void> opened = CompletableFuture.runAsync(store::prepare);
+		CompletableFuture<Void> opened = CompletableFuture.runAsync(store::prepare, Thread.ofPlatform()::start);
 		await().atMost(Duration.ofMinutes(1)).until(() -> log.toString().contains("waits for a database connection"));
 		other.close();
 		opened.get();

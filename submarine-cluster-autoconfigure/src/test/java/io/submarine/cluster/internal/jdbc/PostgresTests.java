@@ -135,7 +135,7 @@ class PostgresTests {
 		List<Runnable> writes = List.of(() -> store.writeChunk(FIRST, 0, DATA), () -> store.seal(FIRST, 1),
 				() -> store.create(FIRST.tag(), 7), () -> store.append(FIRST, 2, 7, DATA));
 		for (Runnable write : writes) {
-			CompletableFuture<Void> result = CompletableFuture.runAsync(write);
+			CompletableFuture<Void> result = CompletableFuture.runAsync(write, Thread.ofPlatform()::start);
 			cancel(result);
 			assertThatException().isThrownBy(result::join).withMessageContainingAll("did not confirm", "standby");
 		}
@@ -426,7 +426,8 @@ class PostgresTests {
 		this.admin.execute("CREATE TABLE probe (id INT)");
 		requireStandby("missing");
 		await().atMost(LIMIT)
-			.until(() -> cancel(CompletableFuture.runAsync(() -> this.admin.execute("INSERT INTO probe VALUES (1)"))));
+			.until(() -> cancel(CompletableFuture.runAsync(() -> this.admin.execute("INSERT INTO probe VALUES (1)"),
+					Thread.ofPlatform()::start)));
 	}
 
 	private void requireStandby(String name) {

@@ -143,7 +143,8 @@ class LockRequestFailureTests {
 		assertThat(waiter.tryAcquire("taken", Duration.ofMillis(1))).isNull();
 		ClusterLock holder = locks(LONG).acquire("x");
 		CompletableFuture<CallRequest> list = once(CallRequest::hasQuery, Fault.ANSWER_HELD);
-		CompletableFuture<ClusterLock> next = CompletableFuture.supplyAsync(() -> waiter.acquire("x"));
+		CompletableFuture<ClusterLock> next = CompletableFuture.supplyAsync(() -> waiter.acquire("x"),
+				Thread.ofPlatform()::start);
 		await().pollInterval(Duration.ofMillis(5)).until(() -> list.isDone() && !this.servers.held.isEmpty());
 		holder.close();
 		waiter.acquire("meanwhile").close();

@@ -193,7 +193,7 @@ class AnnotatedListenerTests {
 					throw new IllegalStateException("not yet");
 				}
 				return true;
-			});
+			}, Thread.ofPlatform()::start);
 		}
 
 	}

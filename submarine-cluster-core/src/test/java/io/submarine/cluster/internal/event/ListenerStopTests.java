@@ -47,7 +47,7 @@ class ListenerStopTests {
 		});
 		this.listeners.publish(2);
 		this.gate.awaitReached();
-		CompletableFuture<Void> stop = CompletableFuture.runAsync(container::stop);
+		CompletableFuture<Void> stop = CompletableFuture.runAsync(container::stop, Thread.ofPlatform()::start);
 		TestListeners.await().until(container::isStopping);
 		assertThat(stop).isNotDone();
 		this.gate.open();
@@ -91,7 +91,8 @@ class ListenerStopTests {
 		});
 		this.listeners.publish(1);
 		TestListeners.await().untilTrue(failed);
-		assertThat(CompletableFuture.runAsync(container::stop)).succeedsWithin(Duration.ofSeconds(15));
+		assertThat(CompletableFuture.runAsync(container::stop, Thread.ofPlatform()::start))
+			.succeedsWithin(Duration.ofSeconds(15));
 		this.listeners.start("stop.pause", this.handler);
 		this.handler.awaitEvents(1);
 		assertThat(this.handler.notes()).containsExactly("0");
@@ -103,7 +104,8 @@ class ListenerStopTests {
 		ListenerContainer container = this.listeners.create("stop.silent", Note.class, this.handler);
 		container.start();
 		assertThat(container.positioned()).isNotDone();
-		assertThat(CompletableFuture.runAsync(container::stop)).succeedsWithin(Duration.ofSeconds(15));
+		assertThat(CompletableFuture.runAsync(container::stop, Thread.ofPlatform()::start))
+			.succeedsWithin(Duration.ofSeconds(15));
 		assertThat(container.isRunning()).isFalse();
 		this.listeners.client.fallSilent(false);
 	}

@@ -236,7 +236,9 @@ class LockedWorkTests {
 	void warningIsLoggedOnceWhenAThreadWaitsForALockItAlreadyHolds(CapturedOutput output) {
 		this.a.acquire("x");
 		assertThat(this.a.tryAcquire("x", Duration.ZERO)).isNull();
-		assertThat(CompletableFuture.supplyAsync(() -> this.a.tryAcquire("x", Duration.ofMillis(1))).join()).isNull();
+		assertThat(CompletableFuture
+			.supplyAsync(() -> this.a.tryAcquire("x", Duration.ofMillis(1)), Thread.ofPlatform()::start)
+			.join()).isNull();
 		assertThat(output).doesNotContain("Lock 'x' was requested");
 		assertThat(this.a.tryAcquire("x", Duration.ofMillis(1))).isNull();
 		assertThat(this.a.tryAcquire("x", Duration.ofMillis(1))).isNull();

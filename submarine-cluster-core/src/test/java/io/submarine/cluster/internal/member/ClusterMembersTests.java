@@ -115,10 +115,12 @@ class ClusterMembersTests {
 			this.directory.start();
 			this.registrations.joinInterpreter("a");
 			awaitLatch(called);
-			assertThat(CompletableFuture.supplyAsync(() -> this.directory.await("nobody", Duration.ofMillis(50))))
+			assertThat(CompletableFuture.supplyAsync(() -> this.directory.await("nobody", Duration.ofMillis(50)),
+					Thread.ofPlatform()::start))
 				.succeedsWithin(Duration.ofSeconds(10))
 				.isEqualTo(Optional.empty());
-			CompletableFuture<ClusterMember> late = CompletableFuture.supplyAsync(() -> await("late"));
+			CompletableFuture<ClusterMember> late = CompletableFuture.supplyAsync(() -> await("late"),
+					Thread.ofPlatform()::start);
 			this.registrations.joinInterpreter("late");
 			assertThat(late).succeedsWithin(Duration.ofSeconds(10));
 		}

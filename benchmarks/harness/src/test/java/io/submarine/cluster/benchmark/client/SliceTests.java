@@ -25,7 +25,7 @@ class SliceTests {
 		Message done = run((caller) -> {
 			this.calls.incrementAndGet();
 			this.most.accumulateAndGet(inFlight.incrementAndGet(), Math::max);
-			return CompletableFuture.runAsync(inFlight::decrementAndGet);
+			return CompletableFuture.runAsync(inFlight::decrementAndGet, Thread.ofPlatform()::start);
 		});
 		assertThat(this.most).hasValueBetween(1, CALLERS);
 		assertThat(done.number("count")).isEqualTo(this.calls.get());
@@ -40,9 +40,8 @@ class SliceTests {
 
 	@Test
 	void oneWrongResultFailsTheSlice() {
-		assertThatException()
-			.isThrownBy(() -> run((caller) -> CompletableFuture
-				.runAsync(() -> Trial.check(this.calls.incrementAndGet() != CALLERS, "Wrong value"))))
+		assertThatException().isThrownBy(() -> run((caller) -> CompletableFuture.runAsync(
+				() -> Trial.check(this.calls.incrementAndGet() != CALLERS, "Wrong value"), Thread.ofPlatform()::start)))
 			.withMessageContaining("Wrong value");
 	}
 

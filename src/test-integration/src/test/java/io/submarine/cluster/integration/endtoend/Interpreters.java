@@ -78,8 +78,10 @@ record Interpreters(SampleServers servers) {
 	 */
 	private ProcessHandle startEverywhereAtOnce(String note) {
 		List<CompletableFuture<Answer>> answers = IntStream.range(0, 6)
-			.mapToObj((i) -> CompletableFuture.supplyAsync(() -> (i < 3) ? run(i, note)
-					: this.servers.send(i - 3, "POST", "/api/interpreters", "{\"groupId\":\"" + GROUP + "\"}")))
+			.mapToObj((i) -> CompletableFuture.supplyAsync(
+					() -> (i < 3) ? run(i, note)
+							: this.servers.send(i - 3, "POST", "/api/interpreters", "{\"groupId\":\"" + GROUP + "\"}"),
+					Thread.ofPlatform()::start))
 			.toList();
 		assertThat(answers)
 			.allSatisfy((answer) -> assertThat(answer.join().status()).as(answer.join().body()).isIn(200, 202));

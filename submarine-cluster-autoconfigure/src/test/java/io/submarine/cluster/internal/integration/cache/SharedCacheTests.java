@@ -187,7 +187,7 @@ class SharedCacheTests {
 		kept.putIfAbsent("tea", 1);
 		b.cache("prices").putIfAbsent("milk", 1);
 		kept.putIfAbsent("salt", 1);
-		CompletableFuture.runAsync(() -> asynchronous.putIfAbsent("rice", 1)).join();
+		CompletableFuture.runAsync(() -> asynchronous.putIfAbsent("rice", 1), Thread.ofPlatform()::start).join();
 		assertThat(b.keys("prices")).containsOnly("salt");
 	}
 
@@ -230,7 +230,7 @@ class SharedCacheTests {
 			CompletableFuture.runAsync(() -> {
 				writer.prices().remove("rice");
 				Stream.of("tea", "rice").forEach((key) -> writer.prices().find(key, () -> 1));
-			}).join();
+			}, Thread.ofPlatform()::start).join();
 		});
 		inTransaction(TransactionSynchronization.STATUS_ROLLED_BACK, () -> writer.prices().update("salt", 2));
 		assertThat(writer.keys("prices")).containsOnly("milk");
@@ -306,7 +306,7 @@ class SharedCacheTests {
 		TransactionSynchronizationManager.initSynchronization();
 		try {
 			b.prices().find("tea", () -> 1);
-			CompletableFuture.runAsync(() -> a.prices().remove("tea")).join();
+			CompletableFuture.runAsync(() -> a.prices().remove("tea"), Thread.ofPlatform()::start).join();
 			sync(a, b);
 			TransactionSynchronizationUtils.triggerAfterCommit();
 			TransactionSynchronizationUtils.triggerAfterCompletion(TransactionSynchronization.STATUS_COMMITTED);

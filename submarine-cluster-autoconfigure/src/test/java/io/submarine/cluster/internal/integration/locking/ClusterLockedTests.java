@@ -128,7 +128,8 @@ class ClusterLockedTests {
 			assertThat(this.orders.locked(7, ClusterLock::current)).containsSame(outer);
 			assertThat(this.orders.locked(8, ClusterLock::current).orElseThrow().key()).contains("orders/8");
 			assertThat(ClusterLock.current()).containsSame(outer);
-			assertThat(CompletableFuture.supplyAsync(() -> this.orders.locked(7, () -> 1))).failsWithin(LONG)
+			assertThat(CompletableFuture.supplyAsync(() -> this.orders.locked(7, () -> 1), Thread.ofPlatform()::start))
+				.failsWithin(LONG)
 				.withThrowableThat()
 				.withCauseInstanceOf(LockTimeoutException.class);
 			return assertThat(outer.isHeld()).isTrue();

@@ -51,9 +51,11 @@ class ClusterLockRegistryTests {
 			assertThat(here.executeLocked("/any key", () -> "again")).isEqualTo("again");
 			assertThat(elsewhere.tryLock()).isFalse();
 			assertThat(elsewhere.tryLock(20, TimeUnit.MILLISECONDS)).isFalse();
-			assertThat(CompletableFuture.supplyAsync(here.obtain("/any key")::tryLock)).succeedsWithin(LONG)
+			assertThat(CompletableFuture.supplyAsync(here.obtain("/any key")::tryLock, Thread.ofPlatform()::start))
+				.succeedsWithin(LONG)
 				.isEqualTo(false);
-			assertThat(CompletableFuture.runAsync(here.obtain("/any key")::unlock)).failsWithin(LONG)
+			assertThat(CompletableFuture.runAsync(here.obtain("/any key")::unlock, Thread.ofPlatform()::start))
+				.failsWithin(LONG)
 				.withThrowableThat()
 				.withCauseInstanceOf(IllegalMonitorStateException.class);
 		});
@@ -74,7 +76,9 @@ class ClusterLockRegistryTests {
 					assertThat(lock.tryLock()).isTrue();
 					lock.unlock();
 					assertThat(elsewhere.tryLock()).isFalse();
-					assertThat(CompletableFuture.supplyAsync(lock::tryLock)).succeedsWithin(LONG).isEqualTo(false);
+					assertThat(CompletableFuture.supplyAsync(lock::tryLock, Thread.ofPlatform()::start))
+						.succeedsWithin(LONG)
+						.isEqualTo(false);
 				}
 				assertThatExceptionOfType(IllegalMonitorStateException.class).isThrownBy(lock::unlock);
 			});

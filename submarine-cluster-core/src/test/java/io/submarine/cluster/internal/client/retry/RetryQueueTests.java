@@ -332,7 +332,7 @@ class RetryQueueTests {
 		this.queue = queue(new RetryQueueSettings(100, 100_000, Duration.ofMinutes(1)));
 		CompletableFuture<Long> first = occupy();
 		CompletableFuture<Long> second = put("a", "1");
-		CompletableFuture<Void> draining = CompletableFuture.runAsync(this.queue::drain);
+		CompletableFuture<Void> draining = CompletableFuture.runAsync(this.queue::drain, Thread.ofPlatform()::start);
 		this.cluster.apply();
 		this.cluster.apply();
 		draining.join();

@@ -73,7 +73,7 @@ class DirectApplyTests {
 		task.setExpectedTerm(1000);
 		List<Object> seen = new ArrayList<>();
 		task.setDone((status) -> seen.addAll(List.of(status.getErrorMsg().split(" ", 2)[0], Thread.currentThread(),
-				CompletableFuture.supplyAsync(leader::isLeader).join())));
+				CompletableFuture.supplyAsync(leader::isLeader, Thread.ofPlatform()::start).join())));
 		applyDirectly(task);
 		assertThat(seen).containsExactly("expected_term=1000", Thread.currentThread(), true);
 	}
@@ -138,7 +138,7 @@ class DirectApplyTests {
 			return blocking.isEmpty();
 		});
 		Awaitility.await().pollInSameThread().until(() -> leader.tryWriteLocked(() -> {
-			CompletableFuture.runAsync(request).join();
+			CompletableFuture.runAsync(request, Thread.ofPlatform()::start).join();
 			return true;
 		}, false));
 		assertThat(blocking).hasSize(1);

@@ -41,7 +41,7 @@ public final class JRaftNodes {
 		CompletableFuture<Void> holder = CompletableFuture.runAsync(() -> node.readLocked(() -> {
 			locked.complete(null);
 			done.join();
-		}));
+		}), Thread.ofPlatform()::start);
 		locked.join();
 		try {
 			task.run();

@@ -230,7 +230,7 @@ class DegradedServerTests {
 			assertThat(client.view().detail()).contains("waiting for their disks");
 			assertThat(MetadataTemplates.of(client).get("key", String.class)).hasValue("before");
 		}
-		TestClient.await(CompletableFuture.runAsync(server::stop));
+		TestClient.await(CompletableFuture.runAsync(server::stop, Thread.ofPlatform()::start));
 		assertThat(server.view().status()).isEqualTo(ClusterStatus.STOPPED);
 		this.faults.heal();
 		await().until(() -> Thread.getAllStackTraces()

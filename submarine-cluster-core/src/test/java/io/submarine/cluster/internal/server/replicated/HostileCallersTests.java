@@ -150,7 +150,7 @@ class HostileCallersTests {
 	void followerRejoinsAndWritesSucceedWhileTheLeaderIsFloodedWithConnections() throws IOException {
 		JRaftClusterServer follower = cluster.followers().get(0);
 		AtomicBoolean over = new AtomicBoolean();
-		CompletableFuture<Integer> flood = CompletableFuture.supplyAsync(() -> flood(over));
+		CompletableFuture<Integer> flood = CompletableFuture.supplyAsync(() -> flood(over), Thread.ofPlatform()::start);
 		try {
 			Awaitility.await().until(() -> refused() > 0);
 			follower.stop();

@@ -48,7 +48,7 @@ class LockedNodeTests {
 					assertThat(server.transferLeadership(Duration.ofSeconds(1))).isNotDone();
 					return List.of(client.send(TestClient.get("key", Query.Consistency.LINEARIZABLE)), client
 						.send(CallRequest.newBuilder().setKeepAlive(KeepAlive.newBuilder().addLeaseIds(lease))));
-				}));
+				}, Thread.ofPlatform()::start));
 				assertThat(replies).noneMatch(CompletableFuture::isDone);
 			}
 			finally {
@@ -75,8 +75,9 @@ class LockedNodeTests {
 			TestClient client = TestClient.of(leader);
 			replicator.lock();
 			try {
-				replies = TestClient.await(CompletableFuture
-					.supplyAsync(() -> List.of(client.send(TestClient.get("key", Query.Consistency.LINEARIZABLE)))));
+				replies = TestClient.await(CompletableFuture.supplyAsync(
+						() -> List.of(client.send(TestClient.get("key", Query.Consistency.LINEARIZABLE))),
+						Thread.ofPlatform()::start));
 			}
 			finally {
 				replicator.unlock();

@@ -26,7 +26,7 @@ class StopOfAllServersTests {
 			List<JRaftClusterServer> followers = cluster.followers();
 			// The followers never get the request to take over.
 			cluster.links().isolate(leader.address());
-			CompletableFuture<Void> stopped = CompletableFuture.runAsync(leader::stop);
+			CompletableFuture<Void> stopped = CompletableFuture.runAsync(leader::stop, Thread.ofPlatform()::start);
 			Awaitility.await().until(() -> node.getNodeState() == State.STATE_TRANSFERRING);
 			followers.forEach(JRaftClusterServer::stop);
 			assertThat(stopped).succeedsWithin(Duration.ofSeconds(30));

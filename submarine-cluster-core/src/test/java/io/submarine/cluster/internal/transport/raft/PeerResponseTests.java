@@ -114,7 +114,8 @@ class PeerResponseTests {
 		try (ServerSocket mute = new ServerSocket(0, 50, InetAddress.getLoopbackAddress())) {
 			Endpoint endpoint = new Endpoint("127.0.0.1", mute.getLocalPort());
 			RpcClient client = this.ports.client();
-			CompletableFuture<Object> first = CompletableFuture.supplyAsync(() -> ping(client, endpoint));
+			CompletableFuture<Object> first = CompletableFuture.supplyAsync(() -> ping(client, endpoint),
+					Thread.ofPlatform()::start);
 			mute.accept().setSoLinger(true, 0);
 			long begin = System.nanoTime();
 			for (int i = 0; i < 1_000; i++) {
