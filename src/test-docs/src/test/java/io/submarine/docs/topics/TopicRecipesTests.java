@@ -58,8 +58,8 @@ class TopicRecipesTests {
 				.body("Hello\nWorld")
 				.retrieve()
 				.toBodilessEntity();
-			assertThat(events.next()).isEqualTo("data:Hello");
-			assertThat(events.next()).isEqualTo("data:World");
+			assertThat(events.next()).isEqualTo("data: Hello");
+			assertThat(events.next()).isEqualTo("data: World");
 			second.getBean(Topics.class).dataReplaced();
 			assertThat(events.hasNext()).isFalse();
 		}

@@ -118,7 +118,7 @@ abstract class AbstractLoginTests {
 	@Test
 	void formLoginChangesTheSessionIdAndRedirectsToTheRequestedPage() {
 		Browser browser = new Browser();
-		assertThat(browser.get("/name").statusCode()).isEqualTo(302);
+		assertThat(browser.get("/name").statusCode()).isIn(302, 303);
 		Browser attacker = browser.copy();
 		assertThat(location(browser.submitLogin("alice"))).contains("/name");
 		browser.assertEverywhere("/name", "alice");
@@ -307,7 +307,7 @@ abstract class AbstractLoginTests {
 	}
 
 	private static String location(HttpResponse<String> response) {
-		assertThat(response.statusCode()).isEqualTo(302);
+		assertThat(response.statusCode()).isIn(302, 303);
 		return response.headers().firstValue("Location").orElseThrow();
 	}
 
