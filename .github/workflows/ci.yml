@@ -41,9 +41,6 @@ jobs:
           path: /root/.m2/repository
           key: maven-${{ hashFiles('**/pom.xml') }}
           restore-keys: maven-
-        run: |
-          mkdir -p /usr/lib/jvm
-          ln -s "$JAVA_HOME" /usr/lib/jvm/newest
       # .ci/run installs the JDK, Node.js, actionlint, ShellCheck, MySQL and the newest PostgreSQL with micromamba.
       - uses: mamba-org/setup-micromamba@v2
         with:
