@@ -23,7 +23,10 @@ public enum FormatLevel {
 	FIRST(1, "0.1"),
 
 	/** Adds tasks, and runs jobs as tasks. */
-	SECOND(2, "0.2");
+	SECOND(2, "0.2"),
+
+	/** Requires all instances of earlier releases to stop. */
+	THIRD(3, "0.3");
 
 	/**
 	 * The newest format level that this release can apply.
