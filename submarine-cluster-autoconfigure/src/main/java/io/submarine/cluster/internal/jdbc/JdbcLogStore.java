@@ -68,6 +68,8 @@ public final class JdbcLogStore implements LogStore {
 	private volatile Consumer<String> urlCheck = (url) -> {
 	};
 
+	private volatile Maintenance<?> tableCheck = (statements, sql) -> true;
+
 	private volatile boolean started;
 
 	private volatile boolean appendFailed;
@@ -95,6 +97,11 @@ public final class JdbcLogStore implements LogStore {
 	/** Sets the startup check that gets the database's URL. */
 	public void checkUrlWith(Consumer<String> check) {
 		this.urlCheck = check;
+	}
+
+	/** Sets the startup check that runs before any table or row is created. */
+	void checkTablesWith(Maintenance<?> check) {
+		this.tableCheck = check;
 	}
 
 	/**
@@ -151,6 +158,7 @@ public final class JdbcLogStore implements LogStore {
 		// also drop our tables or grant the privileges for them.
 		this.migrations.run();
 		LogSql sql = opened.maintenance.connect();
+		this.tableCheck.apply(opened.maintenance, sql);
 		this.tables.atStartup(opened.maintenance, sql);
 		// The connections are taken before the application can exhaust its pool.
 		opened.writes.withConnection(Schema::of);
