@@ -25,9 +25,7 @@ class AllDisksPausedTests extends ClusterUnderLoad {
 	void readsAndLocksKeepWorkingWhileAllDisksHangAndWritesResumeAfterward() throws IOException {
 		this.cluster.awaitVoters(0, 1, 2);
 		int leader = this.cluster.leader();
-		ClusterLock lock = LockingProcess
-			.locksHere(this.cluster, FaultForm.choose(ClusterProcesses.LIMIT, LockingProcess.LEASE))
-			.acquire("held");
+		ClusterLock lock = LockingProcess.locksHere(this.cluster, LockingProcess.LEASE).acquire("held");
 		this.client.put("key", "before the pause");
 		awaitProgress();
 		setDisksHang(true);
@@ -44,7 +42,7 @@ class AllDisksPausedTests extends ClusterUnderLoad {
 		}
 		long begin = System.nanoTime();
 		this.client.withTimeout(ClusterProcesses.LIMIT).put("key", "after the pause");
-		FaultForm.assertWithin(Duration.ofSeconds(5), "a write after the disks resumed", begin, System.nanoTime());
+		DocumentedTime.RETURN_OF_QUORUM.assertKept("a write after the disks resumed", begin, System.nanoTime());
 		assertThat(lock.isHeld()).isTrue();
 		assertThat(logs()).doesNotContain("has closed its cluster port");
 	}

@@ -1,7 +1,6 @@
 package io.submarine.cluster.integration.faults;
 
 import java.io.IOException;
-import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.HashSet;
@@ -56,8 +55,7 @@ class ClusterSchedulerTests {
 		first.awaitFirst("begun", "long");
 		assertThat(first.process().terminate(ClusterProcesses.LIMIT)).isTrue();
 		long ended = first.awaitFirst("ended", "long").at();
-		FaultForm.assertWithin(Duration.ofSeconds(1), "next run after the long one", ended,
-				awaitRun(all, "delayed", ended));
+		DocumentedTime.HANDOVER.assertKept("next run after the long one", ended, awaitRun(all, "delayed", ended));
 
 		second.awaitFirst("begun", "cron");
 		second.process().send("next-run 600000");
@@ -66,7 +64,7 @@ class ClusterSchedulerTests {
 		second.process().kill();
 		long next = awaitRun(all, "delayed", crashed.at());
 		assertThat(next).isGreaterThan(killed);
-		FaultForm.assertWithin(Duration.ofSeconds(10), "next run after a kill", killed, next);
+		DocumentedTime.EXPIRY.assertKept("next run after a kill", killed, next);
 		awaitRun(all, "cron", next);
 		assertThat(third.process().terminate(ClusterProcesses.LIMIT)).isTrue();
 

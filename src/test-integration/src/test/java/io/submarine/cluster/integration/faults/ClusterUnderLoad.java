@@ -1,7 +1,6 @@
 package io.submarine.cluster.integration.faults;
 
 import java.io.IOException;
-import java.time.Duration;
 import java.util.List;
 import java.util.stream.IntStream;
 
@@ -92,14 +91,14 @@ abstract class ClusterUnderLoad {
 		assertThat(this.cluster.process(server).awaitEnd(ClusterProcesses.LIMIT)).as("%s", point).hasValue(1);
 	}
 
-	/** Requires a leader within five seconds after the JVMs of these servers are up. */
+	/** Requires a leader soon after the JVMs of these servers are up. */
 	void awaitLeaderAfterStartOf(int... servers) throws IOException {
 		for (int server : servers) {
 			this.cluster.ask(server, "waiting");
 		}
 		long started = System.nanoTime();
 		this.cluster.leader();
-		FaultForm.assertWithin(Duration.ofSeconds(5), "a leader after a restart", started, System.nanoTime());
+		DocumentedTime.RETURN_OF_QUORUM.assertKept("a leader after a restart", started, System.nanoTime());
 	}
 
 	void changeList(int... list) {

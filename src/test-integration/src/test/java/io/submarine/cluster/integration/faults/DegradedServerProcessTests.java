@@ -18,8 +18,6 @@ import static org.awaitility.Awaitility.await;
  */
 class DegradedServerProcessTests extends ClusterUnderLoad {
 
-	private static final Duration MAX_PAUSE = Duration.ofSeconds(10);
-
 	@Test
 	void leaderWhoseDiskHangsIsReplacedAndRejoinsWhenTheDiskRecovers() throws IOException {
 		int sick = this.cluster.leader();
@@ -27,7 +25,8 @@ class DegradedServerProcessTests extends ClusterUnderLoad {
 		long begin = System.nanoTime();
 		this.cluster.leaderBut(sick);
 		this.client.put("key", "with the next leader");
-		FaultForm.assertWithin(MAX_PAUSE, "a write after the leader's disk began to hang", begin, System.nanoTime());
+		DocumentedTime.DEGRADED_LEADER.assertKept("a write after the leader's disk began to hang", begin,
+				System.nanoTime());
 		awaitProgress();
 		this.cluster.awaitLogged(sick, "not completed a write");
 		this.cluster.faults(sick).setDiskHangs(false);
@@ -46,7 +45,8 @@ class DegradedServerProcessTests extends ClusterUnderLoad {
 			assertThat(this.cluster.ask(sick, "exhaust")).isEqualTo("released");
 			long begin = System.nanoTime();
 			this.client.withTimeout(Duration.ofSeconds(60)).put("key", round);
-			FaultForm.assertWithin(MAX_PAUSE, "a write after the leader's heap was full", begin, System.nanoTime());
+			DocumentedTime.DEGRADED_LEADER.assertKept("a write after the leader's heap was full", begin,
+					System.nanoTime());
 			awaitProgress();
 			this.cluster.awaitVoters(0, 1, 2);
 			this.cluster.awaitCaughtUp(sick);
@@ -62,7 +62,7 @@ class DegradedServerProcessTests extends ClusterUnderLoad {
 			long begin = System.nanoTime();
 			this.cluster.leaderBut(sick);
 			this.client.put("key", leads);
-			FaultForm.assertWithin(MAX_PAUSE, "a write after a one-way cut", begin, System.nanoTime());
+			DocumentedTime.DEGRADED_LEADER.assertKept("a write after a one-way cut", begin, System.nanoTime());
 			await().atMost(ClusterProcesses.LIMIT).until(() -> {
 				// Send a read, because a server calls the leader only when it has a
 				// request to serve.

@@ -1,6 +1,5 @@
 package io.submarine.cluster.integration.faults;
 
-import java.time.Duration;
 import java.util.List;
 
 import io.submarine.cluster.integration.processes.ClusterProcesses;
@@ -31,8 +30,7 @@ class LockHolderFailsTests {
 		assertThat(next.acquire("of-paused").token()).isGreaterThan(ofPaused);
 		long passedAt = System.nanoTime();
 		assertThat(next.acquire("of-killed").token()).isGreaterThan(ofKilled);
-		FaultForm.assertWithin(Duration.ofMillis(9500), "next holder after kill and pause", failedAt,
-				System.nanoTime());
+		DocumentedTime.EXPIRY.assertKept("next holder after kill and pause", failedAt, System.nanoTime());
 		paused.process().resume();
 		paused.awaitFirst("told", "of-paused");
 		paused.awaitFirst("refused", "of-paused");

@@ -32,10 +32,12 @@ record LockPartitions(NetworkNamespaces network, ClusterProcesses cluster) {
 		long cutAt = System.nanoTime();
 		assertThat(next.acquire("cut-off").token()).isGreaterThan(token);
 		long passedAt = System.nanoTime();
-		FaultForm.assertWithin(Duration.ofMillis(9500), "next holder after a partition", cutAt, passedAt);
+		DocumentedTime.EXPIRY.assertKept("next holder after a partition", cutAt, passedAt);
 		Duration toStop = Duration.ofNanos(passedAt - holder.awaitFirst("told", "cut-off").at());
 		System.out.println("Measured: time to stop " + toStop.toMillis() + " ms");
-		assertThat(toStop).isGreaterThan(Duration.ofMillis(FaultForm.choose(0, 2500)));
+		// The documented time is three seconds. A busy machine delays the notification.
+		Duration margin = Duration.ofMillis(FaultForm.choose(2000, 500));
+		assertThat(toStop).isGreaterThan(Duration.ofSeconds(3).minus(margin));
 		this.network.heal();
 		this.cluster.awaitCaughtUp(host);
 		assertThat(holder.reports("held")).allMatch((report) -> report.at() < passedAt);

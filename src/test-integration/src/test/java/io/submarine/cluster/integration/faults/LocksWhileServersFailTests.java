@@ -53,7 +53,7 @@ class LocksWhileServersFailTests {
 
 	@Test
 	void raftLeaderCrashPreservesHeldLocksAndWaitQueues() {
-		Map<String, List<Ticket>> before = queueUp(FaultForm.choose(LIMIT, LockingProcess.LEASE));
+		Map<String, List<Ticket>> before = queueUp(LockingProcess.LEASE);
 		for (int kill = 0; kill < FaultForm.choose(1, 10); kill++) {
 			int leader = this.cluster.leader();
 			this.cluster.kill(leader);

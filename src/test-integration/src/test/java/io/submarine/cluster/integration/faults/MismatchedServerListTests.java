@@ -2,7 +2,6 @@ package io.submarine.cluster.integration.faults;
 
 import java.io.IOException;
 import java.nio.file.Files;
-import java.time.Duration;
 import java.util.stream.IntStream;
 
 import io.submarine.cluster.integration.processes.ClusterProcesses;
@@ -60,8 +59,7 @@ class MismatchedServerListTests extends ClusterUnderLoad {
 		long killed = System.nanoTime();
 		this.cluster.process(2).resume();
 		this.cluster.leader();
-		FaultForm.assertWithin(Duration.ofMillis(1400), "a leader within two election timeouts", killed,
-				System.nanoTime());
+		DocumentedTime.ELECTION.assertKept("a leader after two crashes", killed, System.nanoTime());
 	}
 
 	@Test
