@@ -79,6 +79,9 @@
 		     parameters are not used for that purpose, because a value in a pom would override -DskipTests. -->
 		<tests.quick-phase>test</tests.quick-phase>
 		<tests.slow-phase>none</tests.slow-phase>
+		<!-- .ci/run uses these two properties to run the core's simulations apart from its other slow tests. -->
+		<tests.server-phase>${tests.slow-phase}</tests.server-phase>
+		<tests.simulation-phase>${tests.slow-phase}</tests.simulation-phase>
 		<tests.required-slow-phase>.*</tests.required-slow-phase>
 		<jacoco.skip>false</jacoco.skip>
 		<!-- Given by whoever releases: see RELEASING.md. -->

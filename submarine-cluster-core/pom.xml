@@ -397,7 +397,7 @@
 					</execution>
 					<execution>
 						<id>server-tests</id>
-						<phase>${tests.slow-phase}</phase>
+						<phase>${tests.server-phase}</phase>
 						<goals>
 							<goal>test</goal>
 						</goals>
@@ -410,7 +410,7 @@
 					     starve the servers of other tests of CPU time. -->
 					<execution>
 						<id>simulations</id>
-						<phase>${tests.slow-phase}</phase>
+						<phase>${tests.simulation-phase}</phase>
 						<goals>
 							<goal>test</goal>
 						</goals>

@@ -5,18 +5,23 @@ on:
     branches: [main]
   pull_request:
   workflow_dispatch:
+  workflow_call:
+    inputs:
+      options:
+        description: The argument of .ci/run
+        type: string
 
 permissions:
   contents: read
 
 concurrency:
-  group: ci-${{ github.ref }}
+  group: ci-${{ github.workflow }}-${{ github.ref }}
   cancel-in-progress: ${{ github.event_name == 'pull_request' }}
 
 jobs:
   verify:
     runs-on: ubuntu-latest
-    timeout-minutes: 90
+    timeout-minutes: ${{ inputs.options && 180 || 60 }}
     # .ci/run installs Debian's packages, as root. Tests of partitions and full disks need --privileged
     # for network namespaces and mounts, and --init reaps the processes that tests kill.
     container:
@@ -45,7 +50,7 @@ jobs:
       - uses: mamba-org/setup-micromamba@v2
         with:
           init-shell: none
-      - run: .ci/run
+      - run: .ci/run ${{ inputs.options }}
       - name: Keep reports and logs
         if: failure()
         uses: actions/upload-artifact@v6

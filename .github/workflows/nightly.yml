@@ -9,6 +9,11 @@ permissions:
   contents: read
 
 jobs:
+  all-parts:
+    uses: ./.github/workflows/ci.yml
+    with:
+      options: --all
+
   long-faults:
     name: long-faults (${{ matrix.part }})
     runs-on: ubuntu-latest
