@@ -7,9 +7,11 @@ import io.submarine.cluster.internal.instance.ClusterParts.Services;
 import io.submarine.cluster.internal.properties.ClusterName;
 
 import org.springframework.boot.autoconfigure.AutoConfiguration;
+import org.springframework.boot.autoconfigure.AutoConfigureOrder;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnBean;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnClass;
 import org.springframework.context.annotation.Bean;
+import org.springframework.core.Ordered;
 import org.springframework.core.env.Environment;
 import org.springframework.jdbc.core.JdbcTemplate;
 
@@ -18,6 +20,7 @@ import org.springframework.jdbc.core.JdbcTemplate;
  * in the table {@code submarine_outbox}, if that table exists.
  */
 @AutoConfiguration(afterName = "io.submarine.cluster.autoconfigure.ClusterAutoConfiguration")
+@AutoConfigureOrder(Ordered.LOWEST_PRECEDENCE)
 @ConditionalOnClass(JdbcTemplate.class)
 @ConditionalOnBean(Cluster.class)
 final class OutboxAutoConfiguration {

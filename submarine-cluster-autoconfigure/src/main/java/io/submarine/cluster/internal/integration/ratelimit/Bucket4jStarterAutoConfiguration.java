@@ -8,6 +8,7 @@ import io.submarine.cluster.internal.store.TransientEntries;
 import io.submarine.cluster.ratelimit.ClusterProxyManager;
 
 import org.springframework.boot.autoconfigure.AutoConfiguration;
+import org.springframework.boot.autoconfigure.AutoConfigureOrder;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnBean;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnClass;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnMissingBean;
@@ -15,19 +16,20 @@ import org.springframework.boot.autoconfigure.condition.ConditionalOnProperty;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnWebApplication;
 import org.springframework.context.annotation.Bean;
 import org.springframework.context.annotation.Configuration;
+import org.springframework.core.Ordered;
 
 /**
  * Auto-configuration that offers the cluster as a backend to
- * {@code bucket4j-spring-boot-starter}. It runs after the starter's own backends, which
- * take precedence, and before the starter's filters, which are silently omitted if no
- * backend has been defined yet.
+ * {@code bucket4j-spring-boot-starter}. It runs before the starter's filters, which are
+ * silently omitted if no backend has been defined yet. It runs last among the backends,
+ * so that the starter's own backends take precedence.
  */
-@AutoConfiguration(after = ClusterProxyManagerAutoConfiguration.class,
-		afterName = "com.giffing.bucket4j.spring.boot.starter.config.cache.Bucket4jCacheConfiguration",
-		beforeName = { "com.giffing.bucket4j.spring.boot.starter.config.aspect.Bucket4jAopConfig",
-				"com.giffing.bucket4j.spring.boot.starter.config.filter.servlet.Bucket4JAutoConfigurationServletFilter",
-				"com.giffing.bucket4j.spring.boot.starter.config.filter.reactive.webflux.Bucket4JAutoConfigurationWebfluxFilter",
-				"com.giffing.bucket4j.spring.boot.starter.config.filter.reactive.gateway.Bucket4JAutoConfigurationSpringCloudGatewayFilter" })
+@AutoConfiguration(after = ClusterProxyManagerAutoConfiguration.class, beforeName = {
+		"com.giffing.bucket4j.spring.boot.starter.config.aspect.Bucket4jAopConfig",
+		"com.giffing.bucket4j.spring.boot.starter.config.filter.servlet.Bucket4JAutoConfigurationServletFilter",
+		"com.giffing.bucket4j.spring.boot.starter.config.filter.reactive.webflux.Bucket4JAutoConfigurationWebfluxFilter",
+		"com.giffing.bucket4j.spring.boot.starter.config.filter.reactive.gateway.Bucket4JAutoConfigurationSpringCloudGatewayFilter" })
+@AutoConfigureOrder(Ordered.LOWEST_PRECEDENCE)
 @ConditionalOnClass(AbstractCacheResolverTemplate.class)
 @ConditionalOnBean(name = "submarine.proxyManager")
 @ConditionalOnProperty(name = "bucket4j.cache-to-use", havingValue = "submarine", matchIfMissing = true)

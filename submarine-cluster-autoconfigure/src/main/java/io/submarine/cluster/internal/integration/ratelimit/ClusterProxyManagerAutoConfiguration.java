@@ -17,6 +17,7 @@ import io.submarine.cluster.ratelimit.ClusterProxyManager;
 
 import org.springframework.beans.factory.ObjectProvider;
 import org.springframework.boot.autoconfigure.AutoConfiguration;
+import org.springframework.boot.autoconfigure.AutoConfigureOrder;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnBean;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnBooleanProperty;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnClass;
@@ -24,6 +25,7 @@ import org.springframework.boot.autoconfigure.condition.ConditionalOnMissingBean
 import org.springframework.boot.context.properties.EnableConfigurationProperties;
 import org.springframework.context.annotation.Bean;
 import org.springframework.context.annotation.Configuration;
+import org.springframework.core.Ordered;
 
 /**
  * Auto-configuration for {@link ClusterProxyManager}. The class in the condition does not
@@ -31,6 +33,7 @@ import org.springframework.context.annotation.Configuration;
  */
 @AutoConfiguration(afterName = "io.submarine.cluster.autoconfigure.ClusterAutoConfiguration",
 		beforeName = "org.springframework.cloud.gateway.config.GatewayAutoConfiguration")
+@AutoConfigureOrder(Ordered.LOWEST_PRECEDENCE)
 @ConditionalOnClass(AbstractProxyManagerBuilder.class)
 @ConditionalOnBean(Cluster.class)
 @ConditionalOnMissingBean({ ProxyManager.class, AsyncProxyManager.class })

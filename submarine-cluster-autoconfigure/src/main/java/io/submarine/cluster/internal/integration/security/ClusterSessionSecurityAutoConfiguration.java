@@ -9,12 +9,14 @@ import io.submarine.cluster.session.TokenRefreshLock;
 import org.springframework.beans.factory.ObjectProvider;
 import org.springframework.beans.factory.config.ConfigurableListableBeanFactory;
 import org.springframework.boot.autoconfigure.AutoConfiguration;
+import org.springframework.boot.autoconfigure.AutoConfigureOrder;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnBean;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnClass;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnMissingBean;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnWebApplication;
 import org.springframework.context.annotation.Bean;
 import org.springframework.context.annotation.Configuration;
+import org.springframework.core.Ordered;
 import org.springframework.core.env.Environment;
 import org.springframework.security.core.session.ReactiveSessionRegistry;
 import org.springframework.security.core.session.SessionRegistry;
@@ -33,15 +35,12 @@ import org.springframework.session.security.SpringSessionBackedSessionRegistry;
 
 /**
  * Auto-configuration of Spring Security for sessions that are stored in the cluster or
- * with Spring Session JDBC. It runs before Spring Boot defines its in-memory authorized
- * client service, so that any service that the conditions find belongs to the
- * application.
+ * with Spring Session JDBC.
  */
-@AutoConfiguration(
-		afterName = { "io.submarine.cluster.internal.integration.session.ClusterSessionAutoConfiguration",
-				"io.submarine.cluster.internal.integration.session.JdbcSessionSupportAutoConfiguration" },
-		beforeName = { "org.springframework.boot.security.oauth2.client.autoconfigure.OAuth2ClientAutoConfiguration",
-				"org.springframework.boot.security.oauth2.client.autoconfigure.reactive.ReactiveOAuth2ClientAutoConfiguration" })
+@AutoConfiguration(afterName = { "io.submarine.cluster.internal.integration.session.ClusterSessionAutoConfiguration",
+		"io.submarine.cluster.internal.integration.session.JdbcSessionSupportAutoConfiguration",
+		"io.submarine.cluster.internal.integration.session.ReactiveClusterSessionAutoConfiguration" })
+@AutoConfigureOrder(Ordered.LOWEST_PRECEDENCE)
 @ConditionalOnClass({ Session.class, SessionRegistry.class })
 final class ClusterSessionSecurityAutoConfiguration {
 
@@ -79,7 +78,8 @@ final class ClusterSessionSecurityAutoConfiguration {
 
 		@Configuration(proxyBeanMethods = false)
 		@ConditionalOnClass(OAuth2AuthorizedClient.class)
-		@ConditionalOnMissingBean({ OAuth2AuthorizedClientService.class, OAuth2AuthorizedClientRepository.class })
+		@ReplacesInMemoryTokens(service = OAuth2AuthorizedClientService.class,
+				repository = OAuth2AuthorizedClientRepository.class)
 		static final class OAuth2Configuration {
 
 			@Bean("submarine.authorizedClientRepository")
@@ -131,8 +131,8 @@ final class ClusterSessionSecurityAutoConfiguration {
 
 		@Configuration(proxyBeanMethods = false)
 		@ConditionalOnClass(OAuth2AuthorizedClient.class)
-		@ConditionalOnMissingBean({ ReactiveOAuth2AuthorizedClientService.class,
-				ServerOAuth2AuthorizedClientRepository.class })
+		@ReplacesInMemoryTokens(service = ReactiveOAuth2AuthorizedClientService.class,
+				repository = ServerOAuth2AuthorizedClientRepository.class)
 		static final class OAuth2Configuration {
 
 			@Bean("submarine.reactiveAuthorizedClientRepository")

@@ -18,7 +18,6 @@ import io.submarine.cluster.internal.support.concurrent.Clock;
 import io.submarine.cluster.internal.support.concurrent.Loggers;
 import io.submarine.cluster.internal.support.concurrent.Scheduler;
 import io.submarine.cluster.session.ClusterSessionRepository;
-import io.submarine.cluster.session.ReactiveClusterSessionRepository;
 import jakarta.servlet.DispatcherType;
 import jakarta.servlet.Filter;
 import jakarta.servlet.ServletContext;
@@ -28,6 +27,7 @@ import org.springframework.beans.factory.ListableBeanFactory;
 import org.springframework.beans.factory.ObjectProvider;
 import org.springframework.beans.factory.annotation.BeanFactoryAnnotationUtils;
 import org.springframework.boot.autoconfigure.AutoConfiguration;
+import org.springframework.boot.autoconfigure.AutoConfigureOrder;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnBean;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnBooleanProperty;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnClass;
@@ -53,28 +53,25 @@ import org.springframework.core.convert.ConversionService;
 import org.springframework.session.FlushMode;
 import org.springframework.session.IndexResolver;
 import org.springframework.session.MapSession;
-import org.springframework.session.ReactiveSessionRepository;
 import org.springframework.session.SaveMode;
 import org.springframework.session.Session;
 import org.springframework.session.SessionIdGenerator;
 import org.springframework.session.SessionRepository;
 import org.springframework.session.UuidSessionIdGenerator;
 import org.springframework.session.config.annotation.web.http.SpringHttpSessionConfiguration;
-import org.springframework.session.config.annotation.web.server.SpringWebSessionConfiguration;
 import org.springframework.session.web.http.DefaultCookieSerializer;
 import org.springframework.util.ClassUtils;
-import org.springframework.web.server.session.WebSessionManager;
 
 /**
- * Auto-configuration that stores HTTP sessions in the cluster. It runs after Spring
- * Boot's session stores, so that they take precedence.
+ * Auto-configuration that stores the HTTP sessions of a servlet application in the
+ * cluster. All session stores run before {@link SessionAutoConfiguration}. This class
+ * runs last among them, so that every other store takes precedence.
+ *
+ * @see ReactiveClusterSessionAutoConfiguration
  */
-@AutoConfiguration(
-		afterName = { "io.submarine.cluster.autoconfigure.ClusterAutoConfiguration",
-				"org.springframework.boot.session.data.redis.autoconfigure.SessionDataRedisAutoConfiguration",
-				"org.springframework.boot.session.jdbc.autoconfigure.JdbcSessionAutoConfiguration" },
-		beforeName = { "org.springframework.boot.session.autoconfigure.SessionAutoConfiguration",
-				"org.springframework.boot.webflux.autoconfigure.WebFluxAutoConfiguration" })
+@AutoConfiguration(afterName = "io.submarine.cluster.autoconfigure.ClusterAutoConfiguration",
+		beforeName = "org.springframework.boot.session.autoconfigure.SessionAutoConfiguration")
+@AutoConfigureOrder(Ordered.LOWEST_PRECEDENCE)
 @ConditionalOnClass({ Session.class, SessionAutoConfiguration.class })
 @ConditionalOnWebApplication
 @ConditionalOnBean(ClusterInstance.class)
@@ -82,7 +79,7 @@ import org.springframework.web.server.session.WebSessionManager;
 @EnableConfigurationProperties({ HttpSessionProperties.class, WebNamespaceProperties.class })
 final class ClusterSessionAutoConfiguration {
 
-	private static SessionStore createStore(ApplicationContext context, String serverTimeoutProperty) {
+	static SessionStore createStore(ApplicationContext context, String serverTimeoutProperty) {
 		Services services = ClusterParts
 			.findServices(context.getBean(Cluster.class), context.getBeanProvider(ClusterInstance.class))
 			.orElseThrow(() -> new IllegalStateException(
@@ -268,41 +265,6 @@ final class ClusterSessionAutoConfiguration {
 				return new SessionSocketsPostProcessor(sockets);
 			}
 
-		}
-
-	}
-
-	@Configuration(proxyBeanMethods = false)
-	@ConditionalOnWebApplication(type = ConditionalOnWebApplication.Type.REACTIVE)
-	@ConditionalOnMissingBean({ ReactiveSessionRepository.class, WebSessionManager.class })
-	@Import(SpringWebSessionConfiguration.class)
-	static final class ReactiveConfiguration {
-
-		@Bean("submarine.sessionStore")
-		SessionStore sessionStore(ApplicationContext context) {
-			return createStore(context, "server.reactive.session.timeout");
-		}
-
-		@Bean("submarine.sessionRepository")
-		ReactiveClusterSessionRepository sessionRepository(SessionStore store) {
-			return new WebFluxSessionRepository(store);
-		}
-
-		@Bean("submarine.storedSessionAttributes")
-		StoredAttributes storedAttributes(SessionStore store, ObjectProvider<ClusterInstance> instances,
-				Cluster cluster) {
-			return new ClusterStoredAttributes(store, ClusterParts.findServices(cluster, instances).orElseThrow());
-		}
-
-		@Bean("submarine.sessionEvents")
-		SessionEvents sessionEvents(SessionStore store, ReactiveClusterSessionRepository repository,
-				ApplicationContext context) {
-			return new SessionEvents(store, repository, context);
-		}
-
-		@Bean("submarine.sessionFilter")
-		ClusterSessionWebFilter sessionFilter() {
-			return new ClusterSessionWebFilter();
 		}
 
 	}

@@ -15,12 +15,14 @@ import org.slf4j.Logger;
 
 import org.springframework.beans.factory.ObjectProvider;
 import org.springframework.boot.autoconfigure.AutoConfiguration;
+import org.springframework.boot.autoconfigure.AutoConfigureOrder;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnBean;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnBooleanProperty;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnClass;
 import org.springframework.boot.context.properties.EnableConfigurationProperties;
 import org.springframework.context.annotation.Bean;
 import org.springframework.context.annotation.Lazy;
+import org.springframework.core.Ordered;
 import org.springframework.messaging.simp.broker.AbstractBrokerMessageHandler;
 import org.springframework.messaging.simp.broker.SimpleBrokerMessageHandler;
 import org.springframework.messaging.simp.user.SimpUserRegistry;
@@ -32,6 +34,7 @@ import org.springframework.web.socket.messaging.SessionConnectEvent;
  * Auto-configuration that shares Spring's simple STOMP broker between instances.
  */
 @AutoConfiguration(afterName = "io.submarine.cluster.autoconfigure.ClusterAutoConfiguration")
+@AutoConfigureOrder(Ordered.LOWEST_PRECEDENCE)
 @ConditionalOnClass({ SimpleBrokerMessageHandler.class, SessionConnectEvent.class })
 @ConditionalOnBean(value = Cluster.class, name = "brokerChannel")
 @ConditionalOnBooleanProperty(name = "submarine.cluster.stomp.enabled", matchIfMissing = true)
