@@ -14,6 +14,7 @@ import io.submarine.cluster.internal.protocol.Entry;
 import io.submarine.cluster.internal.protocol.FeedItem;
 import io.submarine.cluster.internal.protocol.Keys;
 import io.submarine.cluster.internal.protocol.LeaseRecord;
+import io.submarine.cluster.internal.protocol.MemberKeys;
 import io.submarine.cluster.internal.protocol.MemberStatus;
 import io.submarine.cluster.internal.protocol.QuotaCounters;
 import io.submarine.cluster.internal.protocol.Quotas;
@@ -22,6 +23,7 @@ import io.submarine.cluster.internal.protocol.SessionRecord;
 import io.submarine.cluster.internal.protocol.SnapshotHead;
 import io.submarine.cluster.internal.protocol.SnapshotRecord;
 import io.submarine.cluster.internal.protocol.StoredTask;
+import org.jspecify.annotations.Nullable;
 import org.pcollections.TreePSet;
 
 /**
@@ -41,6 +43,13 @@ public final class SnapshotReader {
 
 	private final long maxBytes;
 
+	/** Whether entries, tasks, results and changes are dropped after their checks. */
+	private final boolean discards;
+
+	private final @Nullable ClusterState previous;
+
+	private boolean feedBatchIncomplete;
+
 	private long bytes;
 
 	private long blocks;
@@ -49,8 +58,11 @@ public final class SnapshotReader {
 
 	private boolean ended;
 
-	private SnapshotReader(InputStream in, String expectedCluster, int newestLevel, long maxBytes) {
-		this.in = in;
+	private SnapshotReader(InputStream in, String expectedCluster, int newestLevel, long maxBytes, boolean discards,
+			@Nullable ClusterState previous) {
+		this.in = new BufferedInputStream(in);
+		this.discards = discards;
+		this.previous = previous;
 		this.maxBytes = maxBytes;
 		this.newestLevel = newestLevel;
 		this.draft = new Draft(expectedCluster);
@@ -76,7 +88,26 @@ public final class SnapshotReader {
 	 */
 	public static ClusterState read(InputStream in, String expectedCluster, int newestLevel, long maxBytes)
 			throws IOException {
-		return new SnapshotReader(new BufferedInputStream(in), expectedCluster, newestLevel, maxBytes).read();
+		return new SnapshotReader(in, expectedCluster, newestLevel, maxBytes, false, null).read();
+	}
+
+	/**
+	 * Like {@link #read(InputStream, String, int)}, but shares the unchanged entries and
+	 * tasks with a state that stays in use until the result replaces it.
+	 */
+	public static ClusterState readReplacing(@Nullable ClusterState previous, InputStream in, String expectedCluster,
+			int newestLevel) throws IOException {
+		return new SnapshotReader(in, expectedCluster, newestLevel, Long.MAX_VALUE, false, previous).read();
+	}
+
+	/**
+	 * Checks a snapshot without building its state, for which the heap has no room beside
+	 * the current state. This method throws whenever
+	 * {@link #read(InputStream, String, int)} would, except that it does not look for
+	 * duplicate entries, tasks and results.
+	 */
+	public static void verify(InputStream in, String expectedCluster, int newestLevel) throws IOException {
+		var _ = new SnapshotReader(in, expectedCluster, newestLevel, Long.MAX_VALUE, true, null).read();
 	}
 
 	private ClusterState read() throws IOException {
@@ -93,10 +124,8 @@ public final class SnapshotReader {
 		}
 		check(this.ended, "the file is truncated before the end marker");
 		long last = this.draft.feed.last();
-		check(last == this.draft.revision
-				&& (this.draft.feed.size() == 0 || !this.draft.feed.get(this.draft.feed.end()).getMore()),
-				"the change feed ends at revision " + last
-						+ ", but must end with a complete batch at the snapshot's revision " + this.draft.revision);
+		check(last == this.draft.revision && !this.feedBatchIncomplete, "the change feed ends at revision " + last
+				+ ", but must end with a complete batch at the snapshot's revision " + this.draft.revision);
 		return this.draft.toState();
 	}
 
@@ -206,6 +235,9 @@ public final class SnapshotReader {
 	private void add(SessionRecord record) throws SnapshotFormatException {
 		check(this.draft.leases.containsKey(record.getId()),
 				"session " + record.getId() + " has no corresponding lease");
+		if (this.discards) {
+			return;
+		}
 		Session present = Objects.requireNonNullElse(this.draft.sessions.get(record.getId()), Session.NEW);
 		Session next = present.acknowledge(record.getAcknowledgedBelow());
 		for (CachedReply cached : record.getRepliesList()) {
@@ -224,7 +256,20 @@ public final class SnapshotReader {
 		check(entry.getLeaseId() == 0 || this.draft.leases.containsKey(entry.getLeaseId()),
 				"the entry with revision " + entry.getModRevision() + " is attached to a lease that does not exist");
 		check(!Keys.isTransient(key) || Quotas.ALL.contains(entry.getQuota()), "a transient entry has no valid quota");
-		this.draft.replace(key, null, entry);
+		// The check of a member's status needs its entry.
+		if (!this.discards || MemberKeys.isMember(key)) {
+			Entry shared = shared(entry);
+			this.draft.replace(shared.getKey(), null, shared);
+		}
+	}
+
+	/** The access to a session changes its entry, but often not its value. */
+	private Entry shared(Entry entry) {
+		Entry old = (this.previous != null) ? this.previous.get(entry.getKey()) : null;
+		if (old == null || !old.getValue().equals(entry.getValue())) {
+			return entry;
+		}
+		return old.equals(entry) ? old : entry.toBuilder().setValue(old.getValue()).build();
 	}
 
 	private void add(MemberStatus status) throws SnapshotFormatException {
@@ -245,14 +290,19 @@ public final class SnapshotReader {
 		check(!this.draft.tasks.tasks().containsKey(task.getKey()), "a task appears more than once");
 		check(!task.hasClaim() || this.draft.leases.containsKey(task.getClaim().getWorker()),
 				"a task is claimed by a lease that does not exist");
-		this.draft.tasks = this.draft.tasks.with(task);
+		if (!this.discards) {
+			StoredTask old = (this.previous != null) ? this.previous.tasks().tasks().get(task.getKey()) : null;
+			this.draft.tasks = this.draft.tasks.with((old != null && old.equals(task)) ? old : task);
+		}
 	}
 
 	private void add(FeedItem item) throws SnapshotFormatException {
 		long last = this.draft.feed.last();
 		check(item.getRevision() > last,
 				"revision " + item.getRevision() + " follows revision " + last + " in the change feed");
-		this.draft.feed = this.draft.feed.append(List.of(item)).possiblyTrimmed();
+		this.feedBatchIncomplete = item.getMore();
+		this.draft.feed = this.discards ? RetainedFeed.after(item.getRevision())
+				: this.draft.feed.append(List.of(item)).possiblyTrimmed();
 	}
 
 	private static void check(boolean holds, String otherwise) throws SnapshotFormatException {

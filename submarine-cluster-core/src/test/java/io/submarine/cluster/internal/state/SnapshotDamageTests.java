@@ -1,5 +1,6 @@
 package io.submarine.cluster.internal.state;
 
+import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.util.Arrays;
@@ -7,6 +8,7 @@ import java.util.Arrays;
 import io.submarine.cluster.internal.protocol.CachedReply;
 import io.submarine.cluster.internal.protocol.Entry;
 import io.submarine.cluster.internal.protocol.FeedItem;
+import io.submarine.cluster.internal.protocol.FormatLevel;
 import io.submarine.cluster.internal.protocol.LeaseRecord;
 import io.submarine.cluster.internal.protocol.MemberStatus;
 import io.submarine.cluster.internal.protocol.SessionRecord;
@@ -33,6 +35,23 @@ class SnapshotDamageTests {
 		assertThatExceptionOfType(SnapshotFormatException.class).as(what)
 			.isThrownBy(() -> Snapshots.read(snapshot, "test"))
 			.satisfies((ex) -> assertThat(ex.getMessage()).isNotEmpty());
+		assertThatExceptionOfType(SnapshotFormatException.class).as(what).isThrownBy(() -> verify(snapshot));
+	}
+
+	private static void verify(byte[] snapshot) throws IOException {
+		SnapshotReader.verify(new ByteArrayInputStream(snapshot), "test", FormatLevel.NEWEST);
+	}
+
+	@Test
+	void verificationAcceptsASoundSnapshotAndFindsMissingReferences() throws IOException {
+		verify(this.sound);
+		assertRefused(
+				Snapshots.file(block(0, HEAD,
+						SnapshotRecord.newBuilder().setEntry(Entry.newBuilder().setKey("a").setLeaseId(1)), end(2))),
+				"lease");
+		assertRefused(Snapshots.file(block(0, HEAD, member(), end(2))), "member");
+		assertRefused(Snapshots.file(block(0, HEAD, item(2), item(2), end(3))), "order of the feed");
+		assertRefused(Snapshots.file(block(0, HEAD, item(1), end(2))), "end of the feed");
 	}
 
 	@Test

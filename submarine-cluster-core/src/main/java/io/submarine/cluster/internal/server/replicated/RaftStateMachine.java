@@ -175,8 +175,8 @@ final class RaftStateMachine extends StateMachineAdapter {
 		this.thread = Thread.currentThread();
 		Path folder = Path.of(snapshot.getPath());
 		try {
-
-			ClusterState loaded = this.parts.snapshotFiles().read(folder, this.parts.voters().dataSet());
+			ClusterState loaded = this.parts.snapshotFiles()
+				.read(folder, this.parts.voters().dataSet(), this.parts.replica().state());
 			long index = snapshot.load().getLastIncludedIndex();
 			this.parts.replica().publish(loaded, index);
 			this.clock.loaded(loaded.timeMillis(), loaded.wallOffsetMillis());

@@ -171,7 +171,7 @@ final class Compactor {
 			return;
 		}
 		try {
-			this.snapshots.read(seal.row());
+			this.snapshots.verify(seal.row());
 			this.snapshots.store().deleteBelow(seal.row());
 		}
 		catch (IOException ex) {

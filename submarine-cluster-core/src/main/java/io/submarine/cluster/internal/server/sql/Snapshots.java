@@ -47,12 +47,15 @@ record Snapshots(LogStore store, String cluster, int formatLevel) {
 	}
 
 	/**
-	 * Reads a snapshot and verifies its checksums.
+	 * Reads a snapshot back without holding its data in memory.
 	 * @throws IOException if the snapshot is incomplete, corrupt or too new
 	 */
-	ClusterState read(RowId row) throws IOException {
-		return SnapshotReader.read(new Chunks((chunk) -> this.store.readChunk(row, chunk)), this.cluster,
-				this.formatLevel);
+	void verify(RowId row) throws IOException {
+		SnapshotReader.verify(open(row), this.cluster, this.formatLevel);
+	}
+
+	private InputStream open(RowId row) {
+		return new Chunks((chunk) -> this.store.readChunk(row, chunk));
 	}
 
 	/**
@@ -63,7 +66,7 @@ record Snapshots(LogStore store, String cluster, int formatLevel) {
 		String problem = "has no complete snapshot";
 		for (Seal seal : this.store.seals()) {
 			try {
-				return new Loaded(seal, read(seal.row()));
+				return new Loaded(seal, SnapshotReader.read(open(seal.row()), this.cluster, this.formatLevel));
 			}
 			catch (IOException ex) {
 				problem = "has a snapshot at row %s that %s".formatted(seal.row().index(), ex.getMessage());

@@ -178,7 +178,7 @@ public final class SnapshotFiles {
 					"is too old for the Raft log, which starts at index %s, so the log entries in between are missing"
 						.formatted(firstIndex));
 		}
-		this.checked.put(newest.toAbsolutePath().normalize(), load(newest, manifest));
+		this.checked.put(newest.toAbsolutePath().normalize(), load(newest, manifest, null));
 		return lastIncluded(manifest.description());
 	}
 
@@ -193,9 +193,17 @@ public final class SnapshotFiles {
 	 * data set
 	 */
 	public ClusterState read(Path folder, long dataSet) {
+		return read(folder, dataSet, null);
+	}
+
+	/**
+	 * Like {@link #read(Path, long)}, but needs no additional memory for the data that
+	 * the previous state already contains.
+	 */
+	public ClusterState read(Path folder, long dataSet, @Nullable ClusterState previous) {
 		ClusterState state = this.checked.get(folder.toAbsolutePath().normalize());
 		this.checked.clear();
-		return (state != null) ? state : load(folder, SnapshotManifest.read(folder, dataSet));
+		return (state != null) ? state : load(folder, SnapshotManifest.read(folder, dataSet), previous);
 	}
 
 	/**
@@ -225,12 +233,12 @@ public final class SnapshotFiles {
 		return this.bytes;
 	}
 
-	private ClusterState load(Path folder, SnapshotManifest manifest) {
+	private ClusterState load(Path folder, SnapshotManifest manifest, @Nullable ClusterState previous) {
 		Path file = folder.resolve(STATE);
 		Checksum checksum = newChecksum();
 		try (InputStream in = new BufferedInputStream(
 				new CheckedInputStream(RetryingFiles.newInputStream(file), checksum), BUFFER)) {
-			ClusterState state = SnapshotReader.read(in, this.cluster, this.newestLevel);
+			ClusterState state = SnapshotReader.readReplacing(previous, in, this.cluster, this.newestLevel);
 			if (checksum.getValue() != manifest.stateChecksum()) {
 				throw ServerStartException.corrupt(file, "belongs to another snapshot: its checksum does not match "
 						+ folder.resolve(SnapshotManifest.NAME));
