@@ -80,7 +80,8 @@
  * first attempt that was applied.</li>
  * <li><b>A command failure</b>, such as {@code CONDITION_FAILED} or {@code STORE_FULL}:
  * the write changed nothing and will never be applied. The session stores the failure in
- * the same way as a result.</li>
+ * the same way as a result. If a write exceeds a limit, the log normally receives only a
+ * {@code Cancel} command with the write's number and failure.</li>
  * <li><b>{@code SESSION_NOT_FOUND}</b>: this attempt was not applied, and the session has
  * ended. If the write is not in doubt, it gets a new request number in the next session.
  * If the write is in doubt, its outcome is unknown, because any stored result was deleted

@@ -29,6 +29,7 @@ import io.submarine.cluster.internal.server.read.Replica;
 import io.submarine.cluster.internal.server.read.StateReader;
 import io.submarine.cluster.internal.server.write.GroupCommit;
 import io.submarine.cluster.internal.server.write.PendingCommand;
+import io.submarine.cluster.internal.server.write.Screen;
 import io.submarine.cluster.internal.support.concurrent.Clock;
 import org.jspecify.annotations.Nullable;
 
@@ -43,9 +44,10 @@ import org.jspecify.annotations.Nullable;
  * @param instrumentation the receiver of measurements
  * @param clock the clock of the deadlines
  * @param sessions the guard of the session quota
+ * @param limits the screen for writes that exceed a limit
  */
 public record DataRequests(int maxCommandBytes, Replica replica, GroupCommit commits, StateReader reader,
-		Instrumentation instrumentation, Clock clock, SessionAdmission sessions) {
+		Instrumentation instrumentation, Clock clock, SessionAdmission sessions, Screen limits) {
 
 	/** The response to a local write, which no serialization has checked. */
 	public static final Refusal NOT_UNICODE = RequestRefusals
@@ -60,7 +62,8 @@ public record DataRequests(int maxCommandBytes, Replica replica, GroupCommit com
 
 	public DataRequests(int maxCommandBytes, Replica replica, GroupCommit commits, StateReader reader,
 			Instrumentation instrumentation, Clock clock) {
-		this(maxCommandBytes, replica, commits, reader, instrumentation, clock, new SessionAdmission());
+		this(maxCommandBytes, replica, commits, reader, instrumentation, clock, new SessionAdmission(),
+				new LimitScreen(replica, reader, clock));
 	}
 
 	/**
@@ -73,7 +76,7 @@ public record DataRequests(int maxCommandBytes, Replica replica, GroupCommit com
 		if (tooNew != null) {
 			return RequestRefusals.invalid(tooNew);
 		}
-		if (SERVERS_OWN.contains(command.getOperationCase())) {
+		if (SERVERS_OWN.contains(command.getOperationCase()) || command.getCancel().hasFailure()) {
 			return RequestRefusals
 				.invalid("clients are not allowed to send the operation " + command.getOperationCase());
 		}
@@ -103,7 +106,7 @@ public record DataRequests(int maxCommandBytes, Replica replica, GroupCommit com
 					this.sessions.release(decision);
 					this.instrumentation.refused(begin, refusal);
 					refuse(request, refusal, receiver);
-				}), unable);
+				}, this.limits), unable);
 	}
 
 	/**

@@ -3,6 +3,7 @@ package io.submarine.cluster.internal.state;
 import io.submarine.cluster.internal.protocol.Command;
 import io.submarine.cluster.internal.protocol.Done;
 import io.submarine.cluster.internal.protocol.Failure;
+import io.submarine.cluster.internal.protocol.FormatLevel;
 import io.submarine.cluster.internal.protocol.Reply;
 
 /**
@@ -34,7 +35,7 @@ final class Operations {
 			case SESSION_OPEN ->
 				reply.setLease(LeaseOperations.openSession(draft, command.getSessionOpen().getTtlMillis()));
 			case SESSION_CLOSE -> LeaseOperations.closeSession(draft, command.getSession());
-			case CANCEL -> throw RejectedException.of(Failure.Code.CANCELED, Long.toString(command.getNumber()));
+			case CANCEL -> throw canceled(draft, command);
 			case MEMBER_REPORT -> MemberOperations.report(draft, command.getMemberReport());
 			case CONFIGURE -> ConfigureOperation.apply(draft, command.getConfigure());
 			case TASK_EDIT -> TaskEdits.apply(draft, command.getTaskEdit());
@@ -48,6 +49,13 @@ final class Operations {
 		}
 		TransientOperations.enforceQuotas(draft);
 		return reply;
+	}
+
+	private static RejectedException canceled(Draft draft, Command command) {
+		Failure failure = command.getCancel().getFailure();
+		return (DryRun.exceedsLimit(failure) && FormatLevel.THIRD.appliesAt(draft.formatLevel))
+				? RejectedException.of(failure)
+				: RejectedException.of(Failure.Code.CANCELED, Long.toString(command.getNumber()));
 	}
 
 }

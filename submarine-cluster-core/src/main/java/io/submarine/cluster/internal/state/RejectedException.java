@@ -53,6 +53,16 @@ final class RejectedException extends RuntimeException {
 		return new RejectedException(failure(code, subject).setRule(rule).setActual(actual).setBound(limit));
 	}
 
+	/** Repeats a failure that a command carries, without anything of unbounded size. */
+	static RejectedException of(Failure failure) {
+		return new RejectedException(
+				failure(failure.getCode(), failure.getSubject()).setRuleValue(failure.getRuleValue())
+					.setActual(failure.getActual())
+					.setBound(failure.getBound())
+					.setPartValue(failure.getPartValue())
+					.setPartNumber(failure.getPartNumber()));
+	}
+
 	static RejectedException invalid(Rule rule, String subject) {
 		return invalid(rule, subject, 0, 0);
 	}

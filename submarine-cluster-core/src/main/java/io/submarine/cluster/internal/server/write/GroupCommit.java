@@ -3,8 +3,9 @@ package io.submarine.cluster.internal.server.write;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Collections;
+import java.util.Deque;
 import java.util.List;
-import java.util.Queue;
+import java.util.Objects;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Consumer;
@@ -35,10 +36,16 @@ import com.google.errorprone.annotations.concurrent.GuardedBy;
  * a command is rejected, the later commands of the same flow are rejected too (see
  * {@link RejectedFlows}). Submitting a command never blocks, and callbacks are never
  * invoked while the lock is held.
+ * <p>
+ * A command that its {@link Screen} wants to check stays in the queue until all earlier
+ * log entries have ended, so that the check sees their effects.
  */
 public final class GroupCommit {
 
 	private static final long OWN_COMMAND_NANOS = TimeUnit.SECONDS.toNanos(5);
+
+	/** Bounds the time for which one check occupies the loop. */
+	private static final int MAX_SCREENED = 256;
 
 	private final Limits limits;
 
@@ -47,7 +54,7 @@ public final class GroupCommit {
 	private final Host host;
 
 	@GuardedBy("this")
-	private final Queue<PendingCommand> queue = new ArrayDeque<>();
+	private final Deque<PendingCommand> queue = new ArrayDeque<>();
 
 	@GuardedBy("this")
 	private final RejectedFlows rejectedFlows;
@@ -104,6 +111,9 @@ public final class GroupCommit {
 
 	@GuardedBy("this")
 	private boolean proposing;
+
+	@GuardedBy("this")
+	private boolean screening;
 
 	/**
 	 * The term in which this server accepts commands, or 0 while it is not the leader.
@@ -270,7 +280,8 @@ public final class GroupCommit {
 	 */
 	@GuardedBy("this")
 	private List<PendingCommand> takeBatch(List<PendingCommand> late) {
-		if (this.proposing || this.queue.isEmpty() || this.inFlight >= (this.queued ? 1 : this.window)) {
+		if (this.proposing || this.screening || this.queue.isEmpty()
+				|| this.inFlight >= (this.queued ? 1 : this.window)) {
 			return List.of();
 		}
 		long now = this.loop.clock().nanoTime();
@@ -285,6 +296,12 @@ public final class GroupCommit {
 			if (next.mayBeDropped(now)) {
 				late.add(next);
 				forget(next);
+			}
+			else if (next.needsScreening(bytes)) {
+				if (batch.isEmpty() && this.inFlight == 0) {
+					startScreening(Objects.requireNonNull(next.screen()));
+				}
+				break;
 			}
 			else if (batch.isEmpty() || bytes + next.bytes() <= this.limits.maxBatchBytes()) {
 				batch.add(next);
@@ -301,6 +318,31 @@ public final class GroupCommit {
 			this.inFlight++;
 		}
 		return Collections.unmodifiableList(batch);
+	}
+
+	@GuardedBy("this")
+	private void startScreening(Screen screen) {
+		this.screening = true;
+		List<PendingCommand> first = this.queue.stream().limit(MAX_SCREENED).toList();
+		this.loop.execute(() -> screen.check(first.stream().map(PendingCommand::command).toList(),
+				(commands) -> screened(first, commands)));
+	}
+
+	@SuppressWarnings("ReferenceEquality") // An equal command can be another attempt.
+	private void screened(List<PendingCommand> first, List<Command> commands) {
+		synchronized (this) {
+			this.screening = false;
+			// While no log entry is in flight, commands only leave the queue all at once.
+			if (this.queue.peek() == first.getFirst()) {
+				for (Command command : commands) {
+					this.pendingBytes += command.getSerializedSize() - this.queue.remove().bytes();
+				}
+				for (int i = commands.size() - 1; i >= 0; i--) {
+					this.queue.addFirst(first.get(i).screenedAs(commands.get(i)));
+				}
+			}
+		}
+		propose();
 	}
 
 	private void proposeScheduled() {

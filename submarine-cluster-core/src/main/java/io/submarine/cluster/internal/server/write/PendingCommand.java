@@ -6,6 +6,7 @@ import io.submarine.cluster.internal.protocol.Command;
 import io.submarine.cluster.internal.protocol.Refusal;
 import io.submarine.cluster.internal.protocol.Reply;
 import io.submarine.cluster.internal.support.concurrent.Loggers;
+import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 
 /**
@@ -23,11 +24,25 @@ import org.slf4j.Logger;
  * @param onRefused receives the reason if the command is rejected. A rejected command was
  * not applied, unless the code is {@code OUTCOME_UNKNOWN}, in which case it may have been
  * applied or may still be applied.
+ * @param screen the screen that the command has yet to pass, if any
  */
 public record PendingCommand(Command command, long term, long flow, long deadlineNanos, Consumer<Reply> onApplied,
-		Consumer<Refusal> onRefused) {
+		Consumer<Refusal> onRefused, @Nullable Screen screen) {
 
 	private static final Logger logger = Loggers.get(PendingCommand.class);
+
+	public PendingCommand(Command command, long term, long flow, long deadlineNanos, Consumer<Reply> onApplied,
+			Consumer<Refusal> onRefused) {
+		this(command, term, flow, deadlineNanos, onApplied, onRefused, null);
+	}
+
+	boolean needsScreening(long bytesAhead) {
+		return this.screen != null && this.screen.wants(this.command, bytesAhead);
+	}
+
+	PendingCommand screenedAs(Command screened) {
+		return new PendingCommand(screened, this.term, this.flow, this.deadlineNanos, this.onApplied, this.onRefused);
+	}
 
 	int bytes() {
 		return this.command.getSerializedSize();

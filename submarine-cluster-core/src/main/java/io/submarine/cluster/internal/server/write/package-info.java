@@ -3,7 +3,9 @@
  * {@link io.submarine.cluster.internal.server.write.GroupCommit} queues commands, batches
  * them into a log entry, and proposes the log entry to the Raft node.
  * {@link io.submarine.cluster.internal.server.write.RejectedFlows} preserves the order of
- * a caller's writes when one of the writes is rejected.
+ * a caller's writes when one of the writes is rejected. A
+ * {@link io.submarine.cluster.internal.server.write.Screen} can replace commands before
+ * they are proposed.
  * <p>
  * Commands can be submitted from any thread, and submitting never blocks. Each command
  * has exactly one outcome: it is either applied and receives a reply, or it is rejected.
