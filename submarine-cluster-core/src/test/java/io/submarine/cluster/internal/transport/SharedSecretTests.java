@@ -14,6 +14,8 @@ import io.submarine.cluster.internal.security.SharedSecret;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -37,6 +39,15 @@ class SharedSecretTests {
 	@Test
 	void callerWithTheSecretIsServed() {
 		Loopback.ask(this.loopback.connect(this.loopback.port(this.service)));
+		assertThat(this.service.requests).isNotEmpty();
+	}
+
+	@ParameterizedTest
+	@ValueSource(strings = { "b\u00fccher-m\u00fcller-1", "\u8ba2\u5355-\ud83d\ude80", " my shop\t", "100%-%41" })
+	void callerWithAnyNameIsServed(String name) {
+		try (GrpcConnector connector = new GrpcConnector(Loopback.CLUSTER, name, Secrets.settings(OLD))) {
+			Loopback.ask(connector.connect(Loopback.address(this.loopback.port(this.service))));
+		}
 		assertThat(this.service.requests).isNotEmpty();
 	}
 

@@ -110,7 +110,7 @@ public final class CallMetadata {
 	}
 
 	private static Metadata.Key<String> key(String name) {
-		return Metadata.Key.of(name, Metadata.ASCII_STRING_MARSHALLER);
+		return Metadata.Key.of(name, new HeaderText());
 	}
 
 }
