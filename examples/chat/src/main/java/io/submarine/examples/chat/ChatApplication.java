@@ -65,7 +65,7 @@ public class ChatApplication {
 			this.messaging = messaging;
 			this.buckets = buckets;
 			this.limit = BucketConfiguration.builder()
-				.addLimit((bandwidth) -> bandwidth.capacity(20).refillGreedy(20, period))
+				.addLimit((bandwidth) -> bandwidth.capacity(20).refillIntervally(20, period))
 				.build();
 		}
 

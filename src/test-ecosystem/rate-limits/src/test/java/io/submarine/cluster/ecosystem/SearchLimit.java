@@ -11,7 +11,7 @@ import org.springframework.stereotype.Component;
 class SearchLimit {
 
 	private static final BucketConfiguration LIMIT = BucketConfiguration.builder()
-		.addLimit((limit) -> limit.capacity(100).refillGreedy(100, Duration.ofHours(1)))
+		.addLimit((limit) -> limit.capacity(100).refillIntervally(100, Duration.ofHours(1)))
 		.build();
 
 	private final ClusterProxyManager buckets;
