@@ -15,11 +15,11 @@ import io.submarine.cluster.ClusterMember;
  * Lookups are served from a local copy and do not wait for a network call. The copy is a
  * consistent snapshot of all members at a single revision, and it never goes back to an
  * older revision. While the cluster has a quorum, the copy lags behind by a few
- * milliseconds, and a member that has crashed remains listed until
- * {@code submarine.cluster.heartbeat-timeout} has elapsed. Without a quorum, the copy
- * contains the last known members, even though members may have left or joined since. If
- * a decision depends on the current state, use a linearizable read or a conditional write
- * instead.
+ * milliseconds, or in database mode by up to one polling interval. A member that has
+ * crashed remains listed until {@code submarine.cluster.heartbeat-timeout} has elapsed.
+ * Without a quorum, the copy contains the last known members, even though members may
+ * have left or joined since. If a decision depends on the current state, use a
+ * linearizable read or a conditional write instead.
  * <p>
  * Until the members have been loaded for the first time, lookups block for at most the
  * operation timeout. If the members are still unknown after that time, lookups throw a

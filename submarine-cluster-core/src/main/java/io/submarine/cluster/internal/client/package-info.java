@@ -51,7 +51,7 @@
  * <h2>Threading</h2> Responses arrive on engine threads, which must never block or run
  * application code. A blocking call blocks only the calling thread. Functions that the
  * application chains to a future run on {@code callbacks()}, where a blocking task does
- * not delay other tasks. Watches, of which there can be thousands, share the few threads
+ * not delay other tasks. Watches, of which there can be thousands, share the bounded pool
  * of {@code watchers()}.
  */
 @NullMarked
