@@ -120,17 +120,19 @@ public interface Cluster {
 
 	/**
 	 * Takes this instance out of service without shutting it down, for example before
-	 * maintenance on its machine. The instance deregisters from the
-	 * {@linkplain #members() directory} and withdraws from its leader elections. If its
-	 * server is the Raft leader, the server transfers leadership. The server continues to
-	 * vote and to store data, and the instance can still read and write.
+	 * maintenance on its machine. The {@linkplain #members() directory} lists the
+	 * instance as {@link ClusterMember.State#DRAINING DRAINING}. The instance starts no
+	 * further jobs or tasks, and withdraws from its leader elections, but keeps its other
+	 * locks. If its server is the Raft leader, the server transfers leadership. The
+	 * server continues to vote and to store data, and the instance can still read and
+	 * write.
 	 * <p>
-	 * This method blocks until the instance has left the directory and, within the
-	 * timeout, until another server has become the Raft leader. The instance remains
-	 * drained until you call {@link #undrain()} or restart it. Calling this method on a
-	 * drained instance has no effect.
-	 * @param timeout the maximum time to wait, first for the jobs that this instance runs
-	 * as an election leader to finish, and then again for another server to become the
+	 * This method blocks for up to two seconds until the cluster has stored that state
+	 * and, within the timeout, until another server has become the Raft leader. The
+	 * instance remains drained until you call {@link #undrain()} or restart it. Calling
+	 * this method on a drained instance has no effect.
+	 * @param timeout the maximum time to wait, first for this instance's runs and
+	 * leadership listeners to finish, and then again for another server to become the
 	 * Raft leader. If the timeout expires, Raft leadership is transferred later, as soon
 	 * as possible
 	 * @throws IllegalStateException if this instance has a server that is not running, in
@@ -139,8 +141,8 @@ public interface Cluster {
 	void drain(Duration timeout);
 
 	/**
-	 * Returns a {@linkplain #drain drained} instance to service. The instance registers
-	 * as a member again and rejoins its leader elections, and its server stops avoiding
+	 * Returns a {@linkplain #drain drained} instance to service. The instance is listed
+	 * as {@code UP} again and rejoins its leader elections, and its server stops avoiding
 	 * Raft leadership. Does nothing if the instance is not drained.
 	 */
 	void undrain();

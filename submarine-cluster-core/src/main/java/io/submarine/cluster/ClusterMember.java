@@ -22,7 +22,7 @@ import org.jspecify.annotations.Nullable;
  * @param uri the base URI of the member's web server, including the context path and
  * without a trailing slash (for example {@code https://10.0.0.9:8443/notes}), or
  * {@code null} if the member has no web server
- * @param state whether the member's heartbeats are arriving on time
+ * @param state whether the member is responsive and accepts new work
  * @param incarnation a number that identifies this registration. It increases each time
  * that the same member registers from scratch
  * @param startedAt the time at which the member's process was started, according to the
@@ -65,20 +65,28 @@ public record ClusterMember(String id, Kind kind, String cluster, String host, i
 	}
 
 	/**
-	 * The liveness of a member, based on its heartbeats. A member that sends no heartbeat
-	 * for {@code submarine.cluster.heartbeat-timeout} is removed from the directory.
+	 * Whether a member is responsive and accepts new work. A member that sends no
+	 * heartbeat for {@code submarine.cluster.heartbeat-timeout} is removed from the
+	 * directory.
 	 */
 	public enum State {
 
 		/**
-		 * The member's heartbeats are arriving on time.
+		 * The member is in service, and its heartbeats are arriving on time.
 		 */
 		UP,
 
 		/**
-		 * The member has missed heartbeats and may have failed.
+		 * The member has missed heartbeats and may have failed. This state also applies
+		 * to a drained instance.
 		 */
-		SUSPECT
+		SUSPECT,
+
+		/**
+		 * The instance is running, but has been {@linkplain Cluster#drain drained} and
+		 * should receive no new work. It can still hold locks and finish its runs.
+		 */
+		DRAINING
 
 	}
 

@@ -6,11 +6,13 @@ import java.time.temporal.ChronoUnit;
 
 import io.submarine.cluster.Cluster;
 import io.submarine.cluster.ClusterMember;
+import io.submarine.cluster.ClusterMember.State;
 import io.submarine.cluster.NotAppliedException.Reason;
 import io.submarine.cluster.internal.stats.MonitoredServer;
 import io.submarine.cluster.metadata.ClusterMetadataOperations;
 import io.submarine.cluster.testing.FreePorts;
 import io.submarine.cluster.workbench.InterpreterStarter;
+import io.submarine.cluster.workbench.ServerMeta;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -42,8 +44,13 @@ class DrainTests {
 		return await().atMost(TIMEOUT).until(() -> cluster.self().orElse(null), (self) -> self != null);
 	}
 
+	private static ClusterMember awaitSelf(Cluster cluster, State state) {
+		return await().atMost(TIMEOUT)
+			.until(() -> cluster.self().orElse(null), (self) -> self != null && self.state() == state);
+	}
+
 	@Test
-	void drainedServerDeregistersAndStartsNoInterpretersButStillServesData() {
+	void drainedServerIsListedAsDrainingAndStartsNoInterpretersButStillServesData() {
 		server().run((context) -> {
 			Cluster cluster = context.getBean(Cluster.class);
 			InterpreterStarter starter = context.getBean(InterpreterStarter.class);
@@ -52,7 +59,9 @@ class DrainTests {
 			assertThat(starter.loads()).hasSize(1);
 			cluster.drain(ChronoUnit.FOREVER.getDuration());
 			assertThat(cluster.isDrained()).isTrue();
-			await().atMost(TIMEOUT).until(() -> cluster.members().list().isEmpty());
+			assertThat(awaitSelf(cluster, State.DRAINING).incarnation()).isEqualTo(first);
+			assertThat(ServerMeta.find(cluster.members(), awaitSelf(cluster).id()).orElseThrow().status())
+				.isEqualTo(State.DRAINING);
 			assertThat(starter.loads()).isEmpty();
 			assertThatNotApplied(Reason.SERVER_UNAVAILABLE)
 				.isThrownBy(() -> starter.start("group", TIMEOUT, (start) -> {
@@ -62,7 +71,8 @@ class DrainTests {
 			assertThat(metadata.get("k", String.class)).contains("v");
 			cluster.undrain();
 			assertThat(cluster.isDrained()).isFalse();
-			assertThat(awaitSelf(cluster).incarnation()).isGreaterThan(first);
+			assertThat(awaitSelf(cluster, State.UP).incarnation()).isEqualTo(first);
+			assertThat(starter.loads()).hasSize(1);
 			assertThat(context.getBean(MonitoredServer.class).avoidsLeadership()).isFalse();
 		});
 	}
@@ -72,9 +82,9 @@ class DrainTests {
 		server().withBean(EarlyDrain.class).run((context) -> {
 			Cluster cluster = context.getBean(Cluster.class);
 			assertThat(cluster.isDrained()).isTrue();
-			assertThat(cluster.self()).isEmpty();
+			assertThat(awaitSelf(cluster).state()).isEqualTo(State.DRAINING);
 			cluster.undrain();
-			awaitSelf(cluster);
+			awaitSelf(cluster, State.UP);
 			assertThat(context.getBean(MonitoredServer.class).avoidsLeadership()).isFalse();
 		});
 	}
@@ -89,7 +99,7 @@ class DrainTests {
 			assertThatIllegalStateException().isThrownBy(() -> cluster.drain(Duration.ofMillis(100)));
 			context.start();
 			assertThat(cluster.isDrained()).isFalse();
-			awaitSelf(cluster);
+			awaitSelf(cluster, State.UP);
 		});
 	}
 
@@ -116,8 +126,8 @@ class DrainTests {
 				workbench.drain(Duration.ofMillis(100));
 				assertThat(workbench.isDrained()).isTrue();
 				assertThat(submarine.isDrained()).isFalse();
-				await().atMost(TIMEOUT).until(() -> workbench.members().list().isEmpty());
-				awaitSelf(submarine);
+				awaitSelf(workbench, State.DRAINING);
+				assertThat(awaitSelf(submarine).state()).isEqualTo(State.UP);
 			});
 	}
 

@@ -211,7 +211,7 @@ class FeaturesInBothModesTests {
 	}
 
 	@Test
-	void drainedInstanceGivesUpItsElectionAndItsMembership() {
+	void drainedInstanceGivesUpItsElectionAndIsListedAsDraining() {
 		ConfigurableApplicationContext a = start();
 		ConfigurableApplicationContext b = start();
 		String id = id(a);
@@ -222,11 +222,15 @@ class FeaturesInBothModesTests {
 		await().until(() -> second.leader().isPresent());
 		assertThat(second.isLeader()).isFalse();
 		cluster(a).drain(Duration.ofSeconds(1));
-		await().until(() -> second.isLeader() && cluster(b).members().find(id).isEmpty());
+		await().until(() -> second.isLeader() && isListedAs(b, id, ClusterMember.State.DRAINING));
 		assertThat(first.isLeader()).isFalse();
 		assertThat(second.token()).isGreaterThan(token);
 		cluster(a).undrain();
-		assertThat(cluster(b).members().await(id, LIMIT)).isPresent();
+		await().until(() -> isListedAs(b, id, ClusterMember.State.UP));
+	}
+
+	private boolean isListedAs(ConfigurableApplicationContext observer, String id, ClusterMember.State state) {
+		return cluster(observer).members().find(id).filter((member) -> member.state() == state).isPresent();
 	}
 
 	@Test

@@ -7,7 +7,7 @@ import java.util.Map;
  * <p>
  * Beans of this type are called in order, once for each cluster, whenever the instance
  * registers as a member. This happens at startup, when the instance registers again after
- * it was removed from the cluster, and after a call to
+ * it was removed from the cluster, when it is drained or undrained, and after a call to
  * {@code Cluster.refreshAttributes()}.
  */
 @FunctionalInterface

@@ -50,7 +50,8 @@ public record MemberEvent(Kind kind, ClusterMember member, long revision) {
 		JOINED,
 
 		/**
-		 * The member has updated its attributes or addresses.
+		 * The member has updated its attributes or addresses, or has been drained or
+		 * undrained.
 		 */
 		CHANGED,
 

@@ -41,7 +41,7 @@ import tools.jackson.databind.json.JsonMapper;
  * @param heartbeat the time at which the last heartbeat was received, according to the
  * Raft leader's clock. Until the first report is available, this is the time of
  * registration, according to the client's clock
- * @param status whether the client's heartbeats are arriving on time
+ * @param status whether the client is responsive and accepts new work
  */
 @JsonNaming(UpperSnakeCaseStrategy.class)
 public record InterpreterMeta(@Nullable String intpTserverHost, @Nullable Integer intpTserverPort,

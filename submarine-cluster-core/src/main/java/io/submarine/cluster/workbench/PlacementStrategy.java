@@ -14,7 +14,7 @@ public interface PlacementStrategy {
 	/**
 	 * Ranks the servers by preference. The servers are tried in the returned order until
 	 * the process starts successfully.
-	 * @param servers the servers whose heartbeats are arriving on time, sorted by member
+	 * @param servers the servers that are neither suspect nor drained, sorted by member
 	 * ID
 	 * @return the servers that are eligible to run the process, with the most preferred
 	 * server first

@@ -42,7 +42,7 @@ import tools.jackson.databind.json.JsonMapper;
  * @param heartbeat the time at which the last heartbeat was received, according to the
  * Raft leader's clock. Until the first report is available, this is the time of
  * registration, according to the server's clock
- * @param status whether the server's heartbeats are arriving on time
+ * @param status whether the server is responsive and accepts new work
  * @param intpProcessCount the number of registered interpreters that were started on this
  * server
  * @param intpProcessList the member IDs of those interpreters

@@ -178,8 +178,8 @@ public final class ApplicationInstance {
 					() -> "has not joined the cluster. Its view is " + own.view());
 			// The application may have disabled the registration, so it is not required.
 			long end = System.nanoTime() + REGISTRATION_WAIT.toNanos();
-			incarnation().await(() -> own.self().isPresent() || own.isDrained() || System.nanoTime() - end > 0,
-					JOIN_TIMEOUT, () -> "has not registered as a member");
+			incarnation().await(() -> own.self().isPresent() || System.nanoTime() - end > 0, JOIN_TIMEOUT,
+					() -> "has not registered as a member");
 		}
 	}
 

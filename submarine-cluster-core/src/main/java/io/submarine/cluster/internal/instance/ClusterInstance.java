@@ -356,8 +356,8 @@ public final class ClusterInstance implements EventSource {
 	}
 
 	/**
-	 * Unless this instance is drained, registers it as a member and makes it a candidate
-	 * in its leader elections.
+	 * Registers this instance as a member. Unless it is drained, also makes it a
+	 * candidate in its leader elections.
 	 */
 	public void join() {
 		this.startup.joined = true;

@@ -18,8 +18,9 @@ import io.submarine.cluster.internal.support.concurrent.Loggers;
 import io.submarine.cluster.internal.task.TaskEngine;
 
 /**
- * Lets this instance be a member and take part in elections, jobs and tasks while its
- * application is running and the instance is not drained. This class is thread-safe.
+ * Lets this instance be a member while its application is running, and take part in
+ * elections, jobs and tasks unless it is drained. A drained instance stays a member,
+ * because it can still hold locks and finish its runs. This class is thread-safe.
  */
 final class DrainControl {
 
@@ -44,8 +45,6 @@ final class DrainControl {
 	@GuardedBy("workLock")
 	private boolean joined;
 
-	private volatile boolean drained;
-
 	DrainControl(String cluster, InstanceMode mode, ClusterRegistration registration, TicketLocks locks,
 			TaskEngine engine) {
 		this.cluster = cluster;
@@ -56,20 +55,20 @@ final class DrainControl {
 	}
 
 	boolean isDrained() {
-		return this.drained;
+		return this.registration.isDraining();
 	}
 
 	synchronized void join() {
 		synchronized (this.workLock) {
 			this.joined = true;
-			if (!this.drained) {
+			this.registration.start();
+			if (!isDrained()) {
 				takeWork();
 			}
 		}
 	}
 
 	private void takeWork() {
-		this.registration.start();
 		this.locks.joinElections();
 		this.engine.start();
 	}
@@ -80,13 +79,13 @@ final class DrainControl {
 			this.joined = false;
 			resigned = CompletableFuture.allOf(this.locks.resign(), this.engine.stop(true));
 		}
-		this.drained = false;
 		this.registration.stop();
+		this.registration.setDraining(false);
 		return resigned;
 	}
 
 	synchronized void drain(Duration timeout) {
-		if (this.drained) {
+		if (isDrained()) {
 			return;
 		}
 		MonitoredServer server = this.mode.server();
@@ -95,15 +94,14 @@ final class DrainControl {
 		}
 		Future<?> resigned = CompletableFuture.allOf(this.locks.resign(), this.engine.stop(false),
 				this.engine.runsEnded());
-		this.drained = true;
-		this.registration.stop();
+		this.registration.setDraining(true);
 		Callbacks.await(resigned, timeout,
 				(ex) -> log.info(
 						"Jobs of cluster '{}' are still running on this instance while it is being drained. "
 								+ "Other instances will take over these jobs when the current runs have finished.",
 						this.cluster));
-		log.info("This instance is now drained in cluster '{}'. It is no longer registered as a member "
-				+ "and does not take part in leader elections.", this.cluster);
+		log.info("This instance is now drained in cluster '{}'. It is listed as a draining member, "
+				+ "starts no jobs or tasks, and does not take part in leader elections.", this.cluster);
 		ClusterServer raft = this.mode.raftServer();
 		if (raft != null && raft.view().role() == RaftRole.LEADER) {
 			handOver(raft, timeout);
@@ -126,14 +124,14 @@ final class DrainControl {
 	}
 
 	synchronized void undrain() {
-		if (!this.drained) {
+		if (!isDrained()) {
 			return;
 		}
 		MonitoredServer server = this.mode.server();
 		if (server != null && server.isRunning()) {
 			server.avoidLeadership(false);
 		}
-		this.drained = false;
+		this.registration.setDraining(false);
 		synchronized (this.workLock) {
 			if (this.joined) {
 				takeWork();

@@ -31,8 +31,9 @@
  * <b>Shutdown</b>
  * <ol>
  * <li>{@code leave} is called before the web server stops. The instance resigns from its
- * leader elections and ends its registration, so that other members stop sending requests
- * to it. Spring waits for the listeners of those elections and for any running jobs.</li>
+ * leader elections and marks its member record as draining, so that other members stop
+ * sending requests to it. Spring waits for the listeners of those elections and for any
+ * running jobs.</li>
  * <li>The web server stops, followed by the cluster event listeners.</li>
  * <li>{@code prepareToClose} fails all calls that are waiting for a lock and stops
  * publishing member events. Reads and writes keep working while Spring destroys the

@@ -20,7 +20,7 @@ public final class ClusterRegistration {
 
 	private static final Logger log = Loggers.get(ClusterRegistration.class);
 
-	private static final Duration CLOSE_TIMEOUT = Duration.ofSeconds(2);
+	private static final Duration CONFIRMATION_TIMEOUT = Duration.ofSeconds(2);
 
 	private final ClusterClient client;
 
@@ -37,6 +37,8 @@ public final class ClusterRegistration {
 	private final Supplier<CompletableFuture<Void>> listening;
 
 	private volatile @Nullable MemberRegistration presence;
+
+	private volatile boolean draining;
 
 	/**
 	 * The most recent registration. It is kept after this instance has deregistered, so
@@ -75,8 +77,8 @@ public final class ClusterRegistration {
 			return;
 		}
 		UsageSampler sampling = this.usage.get();
-		MemberRegistration starting = new MemberRegistration(this.client, this.member::describe, this.heartbeats,
-				sampling, (lease, replaced) -> {
+		MemberRegistration starting = new MemberRegistration(this.client, this::describe, this.heartbeats, sampling,
+				(lease, replaced) -> {
 					if (replaced) {
 						endIfOrphaned();
 					}
@@ -90,6 +92,27 @@ public final class ClusterRegistration {
 		// Register only after the event listeners have their starting positions, because
 		// a member must receive all events that are published after it has registered.
 		var _ = this.listening.get().whenComplete((done, failure) -> join(starting));
+	}
+
+	private MemberRecord describe() {
+		MemberRecord record = this.member.describe();
+		return this.draining ? Draining.mark(record) : record;
+	}
+
+	public boolean isDraining() {
+		return this.draining;
+	}
+
+	/**
+	 * Marks this and later registrations as draining, or removes that mark. Blocks
+	 * briefly until the cluster has stored the change.
+	 */
+	public void setDraining(boolean draining) {
+		this.draining = draining;
+		MemberRegistration present = this.presence;
+		if (present != null) {
+			present.refreshAndWait(CONFIRMATION_TIMEOUT);
+		}
 	}
 
 	private void join(MemberRegistration starting) {
@@ -117,7 +140,7 @@ public final class ClusterRegistration {
 		MemberRegistration leaving = this.presence;
 		this.presence = null;
 		if (leaving != null) {
-			leaving.close(CLOSE_TIMEOUT);
+			leaving.close(CONFIRMATION_TIMEOUT);
 		}
 		if (this.sampler != null) {
 			this.sampler.close();

@@ -218,6 +218,12 @@ public final class FeedClusterMembers implements ClusterMembers {
 		return (known != null) ? MemberLocation.of(known) : MemberLocation.UNKNOWN;
 	}
 
+	/** Returns whether a member is known to be drained, without waiting. */
+	public boolean isDraining(String id) {
+		MemberTable.Known known = this.table.find(id);
+		return known != null && Draining.stateOf(known.record()) == ClusterMember.State.DRAINING;
+	}
+
 	@Override
 	public List<ClusterMember> list() {
 		return table().members().values().stream().map(MemberTable.Known::member).toList();

@@ -1,6 +1,8 @@
 package io.submarine.cluster.internal.member;
 
 import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Executor;
@@ -125,6 +127,9 @@ public final class MemberRegistration {
 	 */
 	private boolean unwritten;
 
+	/** The callers that wait until the record has no unwritten changes. */
+	private final List<CompletableFuture<Void>> awaitingWrite = new ArrayList<>();
+
 	private State state = State.JOINING;
 
 	private Activity activity = Activity.IDLE;
@@ -211,6 +216,26 @@ public final class MemberRegistration {
 		if (this.started.get()) {
 			this.loop.execute(this::rewrite);
 		}
+	}
+
+	/**
+	 * Like {@link #refresh}, but waits for up to the given time until the cluster has
+	 * stored the record. The write is retried after that time too.
+	 */
+	void refreshAndWait(Duration limit) {
+		if (!this.started.get()) {
+			return;
+		}
+		CompletableFuture<Void> written = new CompletableFuture<>();
+		this.loop.execute(() -> {
+			this.awaitingWrite.add(written);
+			rewrite();
+		});
+		Callbacks
+			.await(written, limit,
+					(ex) -> logger.info("Cluster '{}' has not stored the changed record of this "
+							+ "member within {} ms. Until it does, the other instances see the previous record.",
+							this.client.displayName(), limit.toMillis()));
 	}
 
 	/**
@@ -339,6 +364,10 @@ public final class MemberRegistration {
 		}
 		this.backOff.succeeded();
 		this.failureMessage.reset();
+		if (!this.unwritten) {
+			this.awaitingWrite.forEach((waiter) -> waiter.complete(null));
+			this.awaitingWrite.clear();
+		}
 		joined();
 		if (leaseId() != with && this.lease == with) {
 			this.rank = with;

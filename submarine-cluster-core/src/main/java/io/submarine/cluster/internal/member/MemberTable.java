@@ -101,7 +101,7 @@ record MemberTable(String cluster, TreePMap<String, Known> members, long revisio
 				|| before.member().incarnation() != changed.getLeaseId()) {
 			return present;
 		}
-		Known after = before.with(suspect ? State.SUSPECT : State.UP);
+		Known after = before.with(suspect ? State.SUSPECT : Draining.stateOf(before.record()));
 		events.accept(new MemberEvent(suspect ? MemberEvent.Kind.SUSPECT : MemberEvent.Kind.RECOVERED, after.member(),
 				item.getRevision()));
 		return present.plus(changed.getKey(), after);
@@ -121,18 +121,18 @@ record MemberTable(String cluster, TreePMap<String, Known> members, long revisio
 			Known old = before.members.get(now.key());
 			Consumer<MemberEvent.Kind> emit = (kind) -> events
 				.accept(new MemberEvent(kind, now.member(), after.revision));
-			State oldState = State.UP;
+			boolean wasSuspect = false;
 			if (old == null || old.member().incarnation() != now.member().incarnation()) {
 				emit.accept(MemberEvent.Kind.JOINED);
 			}
 			else {
-				oldState = old.member().state();
+				wasSuspect = old.isSuspect();
 				if (!old.record().equals(now.record())) {
 					emit.accept(MemberEvent.Kind.CHANGED);
 				}
 			}
-			if (now.member().state() != oldState) {
-				emit.accept((oldState == State.UP) ? MemberEvent.Kind.SUSPECT : MemberEvent.Kind.RECOVERED);
+			if (now.isSuspect() != wasSuspect) {
+				emit.accept(wasSuspect ? MemberEvent.Kind.RECOVERED : MemberEvent.Kind.SUSPECT);
 			}
 		}
 	}
@@ -143,9 +143,15 @@ record MemberTable(String cluster, TreePMap<String, Known> members, long revisio
 	 */
 	record Known(String key, ClusterMember member, ObjectNode record) {
 
+		/** Parses a record, which decides about the state unless that is suspect. */
 		static Known of(String cluster, String key, ByteString json, long lease, Instant registeredAt, State state) {
 			ObjectNode record = MemberRecord.parse(key, json);
-			return new Known(key, MemberRecord.member(cluster, key, record, state, lease, registeredAt), record);
+			return new Known(key, MemberRecord.member(cluster, key, record,
+					(state == State.SUSPECT) ? state : Draining.stateOf(record), lease, registeredAt), record);
+		}
+
+		private boolean isSuspect() {
+			return this.member.state() == State.SUSPECT;
 		}
 
 		private Known with(State state) {

@@ -14,6 +14,7 @@ import io.submarine.cluster.ClusterMember;
 import io.submarine.cluster.NotAppliedException;
 import io.submarine.cluster.NotAppliedException.Reason;
 import io.submarine.cluster.internal.lock.TicketLocks;
+import io.submarine.cluster.internal.member.Draining;
 import io.submarine.cluster.internal.member.FeedClusterMembers;
 import io.submarine.cluster.internal.member.MemberRecord;
 import io.submarine.cluster.internal.protocol.MemberKeys;
@@ -29,6 +30,7 @@ import io.submarine.cluster.workbench.ProcessLauncher;
 import io.submarine.cluster.workbench.ServerLoad;
 import io.submarine.cluster.workbench.ServerMeta;
 import org.slf4j.Logger;
+import tools.jackson.databind.node.ObjectNode;
 
 /**
  * An {@link InterpreterStarter} that holds the interpreter group's lock for the duration
@@ -144,10 +146,11 @@ public final class LockingInterpreterStarter implements InterpreterStarter {
 	 */
 	private Optional<ClusterMember> registered(String groupId) {
 		String key = MemberKeys.CLIENTS + groupId;
-		return this.metadata.getEntry(key, byte[].class)
-			.map((entry) -> MemberRecord.member(cluster(), key,
-					MemberRecord.parse(key, ByteString.copyFrom(entry.value())), ClusterMember.State.UP,
-					entry.leaseId(), Instant.EPOCH));
+		return this.metadata.getEntry(key, byte[].class).map((entry) -> {
+			ObjectNode fields = MemberRecord.parse(key, ByteString.copyFrom(entry.value()));
+			return MemberRecord.member(cluster(), key, fields, Draining.stateOf(fields), entry.leaseId(),
+					Instant.EPOCH);
+		});
 	}
 
 	private ClusterMember launch(InterpreterStart start, Duration timeout, ProcessLauncher launcher) throws Exception {

@@ -37,12 +37,12 @@ record Operator(SampleServers servers) {
 		Answer answer = operate(drained, "drain", "{}");
 		assertThat(answer.status()).as(answer.body()).isEqualTo(200);
 		await("another leads").atMost(LIMIT).until(() -> !leads(drained) && this.servers.leader() != drained);
-		await("it is no member").atMost(LIMIT)
-			.until(() -> members(other).size() == 2 && !members(other).contains(address(drained)));
+		await("it is listed as draining").atMost(LIMIT).until(() -> draining(other).equals(List.of(address(drained))));
+		assertThat(members(other)).hasSize(3);
 		assertThat(show(drained, "status").read("$.drained")).isEqualTo("true");
 		await("it still writes").atMost(LIMIT).until(() -> put(drained, "/api/metadata/written-at/drained") < 300);
 		assertThat(operate(drained, "undrain", "{}").status()).isEqualTo(200);
-		await("it is a member again").atMost(LIMIT).until(() -> members(other).contains(address(drained)));
+		await("it is in service again").atMost(LIMIT).until(() -> draining(other).isEmpty());
 		assertThat(show(drained, "status").read("$.drained")).isEqualTo("false");
 	}
 
@@ -96,6 +96,10 @@ record Operator(SampleServers servers) {
 
 	private List<String> members(int server) {
 		return JsonPath.read(show(server, "members").body(), "$.members[*].id");
+	}
+
+	private List<String> draining(int server) {
+		return JsonPath.read(show(server, "members").body(), "$.members[?(@.state == 'DRAINING')].id");
 	}
 
 	private long incarnation(String id) {

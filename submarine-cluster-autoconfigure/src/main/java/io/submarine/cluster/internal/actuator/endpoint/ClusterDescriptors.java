@@ -133,10 +133,11 @@ final class ClusterDescriptors {
 
 	/**
 	 * Describes a server. Only a Raft server fills in {@code id}, {@code voter},
-	 * {@code reachable} and {@code lag}.
+	 * {@code reachable} and {@code lag}. {@code draining} is omitted unless it is true.
 	 */
 	record Peer(String address, boolean self, boolean leader, @Nullable Integer id, @Nullable Boolean voter,
-			@Nullable Boolean reachable, @Nullable Long lag, @Nullable String httpAddress, @Nullable String hostName) {
+			@Nullable Boolean reachable, @Nullable Long lag, @Nullable String httpAddress, @Nullable String hostName,
+			@Nullable Boolean draining) {
 
 		static Peer of(ClusterParts parts, ClusterView view, ServerAddress address,
 				VotersView.@Nullable Server server) {
@@ -145,11 +146,13 @@ final class ClusterDescriptors {
 			Services services = parts.services();
 			MemberLocation location = (services != null) ? services.members().locate(address.toString())
 					: MemberLocation.UNKNOWN;
+			Boolean draining = (services != null && services.members().isDraining(address.toString())) ? Boolean.TRUE
+					: null;
 			return (server != null)
 					? new Peer(address.toString(), self, leader, server.id(), server.voter(), server.reachable(),
-							server.lag(), location.httpAddress(), location.hostName())
+							server.lag(), location.httpAddress(), location.hostName(), draining)
 					: new Peer(address.toString(), self, leader, null, null, null, null, location.httpAddress(),
-							location.hostName());
+							location.hostName(), draining);
 		}
 
 	}

@@ -114,12 +114,12 @@ final class Operations {
 					ex);
 		}
 		if (parts.database() != null) {
-			return "This instance is drained and has left the cluster directory.";
+			return "This instance is drained and is listed as draining.";
 		}
 		return (cluster.view().role() == RaftRole.LEADER)
-				? "This instance is drained and has left the cluster directory. It remains the Raft leader "
+				? "This instance is drained and is listed as draining. It remains the Raft leader "
 						+ "until another server can take over."
-				: "This instance is drained and has left the cluster directory. It is not the Raft leader.";
+				: "This instance is drained and is listed as draining. It is not the Raft leader.";
 	}
 
 	static String undrain(Cluster cluster) {

@@ -22,7 +22,7 @@ import org.springframework.core.Ordered;
 /**
  * A Spring Cloud {@link DiscoveryClient} that looks up cluster members by application
  * name. A member is returned as a service instance if it has a web server, is ready to
- * accept traffic, and is not suspected of having failed.
+ * accept traffic, and is neither drained nor suspected of having failed.
  */
 class ClusterDiscoveryClient implements DiscoveryClient {
 

@@ -414,10 +414,9 @@ class ClusterEndpointTests {
 	@Test
 	void drainAndUndrainOperationsReportTheirOutcome() {
 		assertDone("drain", null,
-				"This instance is drained and has left the cluster directory. It remains the Raft leader until another server can take over.");
+				"This instance is drained and is listed as draining. It remains the Raft leader until another server can take over.");
 		given(this.cluster.view()).willReturn(view(RaftRole.FOLLOWER, PEER));
-		assertDone("drain", null,
-				"This instance is drained and has left the cluster directory. It is not the Raft leader.");
+		assertDone("drain", null, "This instance is drained and is listed as draining. It is not the Raft leader.");
 		assertDone("undrain", null, "This instance is in service.");
 		verify(this.cluster).undrain();
 		willThrow(new IllegalStateException("no server")).given(this.cluster).drain(any());

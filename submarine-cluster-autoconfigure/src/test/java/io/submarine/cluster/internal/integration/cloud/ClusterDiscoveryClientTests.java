@@ -1,8 +1,10 @@
 package io.submarine.cluster.internal.integration.cloud;
 
+import java.time.Duration;
 import java.util.List;
 
 import io.submarine.cluster.Cluster;
+import io.submarine.cluster.ClusterMember;
 import io.submarine.cluster.testing.InBothModes;
 import io.submarine.cluster.testing.Instances;
 import org.junit.jupiter.api.Tag;
@@ -69,6 +71,23 @@ class ClusterDiscoveryClientTests {
 		await().until(() -> discovery.getInstances("notes").size() == 1);
 		AvailabilityChangeEvent.publish(notes, ReadinessState.REFUSING_TRAFFIC);
 		await().until(() -> discovery.getInstances("notes").isEmpty());
+	}
+
+	@Test
+	void drainedInstanceKeepsItsAddressInTheDirectoryButIsNotDiscoverable() {
+		ConfigurableApplicationContext notes = this.instances.start(Object.class, "spring.application.name=notes",
+				"local.server.port=8080", "submarine.cluster.spring-cloud.shutdown-delay=0");
+		Cluster cluster = notes.getBean(Cluster.class);
+		DiscoveryClient discovery = notes.getBean(DiscoveryClient.class);
+		AvailabilityChangeEvent.publish(notes, ReadinessState.ACCEPTING_TRAFFIC);
+		await().until(() -> discovery.getInstances("notes").size() == 1);
+		cluster.drain(Duration.ofMillis(100));
+		await().until(() -> cluster.self().orElseThrow().state() == ClusterMember.State.DRAINING);
+		assertThat(cluster.self().orElseThrow().uri()).hasPort(8080);
+		assertThat(discovery.getInstances("notes")).isEmpty();
+		assertThat(notes.getBean(ReactiveDiscoveryClient.class).getInstances("notes").toIterable()).isEmpty();
+		cluster.undrain();
+		await().until(() -> discovery.getInstances("notes").size() == 1);
 	}
 
 	@Test

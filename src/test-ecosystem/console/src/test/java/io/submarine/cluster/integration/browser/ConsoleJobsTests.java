@@ -85,7 +85,7 @@ class ConsoleJobsTests {
 
 			this.servers.get(0).cluster().drain(ChronoUnit.FOREVER.getDuration());
 			window.click("nav", "Overview");
-			window.awaitText("[aria-label=Servers] [data-key='127.0.0.1:%s']".formatted(ports.get(0)), "Drained",
+			window.awaitText("[aria-label=Servers] [data-key='127.0.0.1:%s']".formatted(ports.get(0)), "Draining",
 					URI.create(this.servers.get(0).url("")).getAuthority());
 			assertThat(window.count("[aria-label=Servers] .badge.warn")).isOne();
 		}

@@ -208,9 +208,9 @@ class ConsoleSetupTests {
 			String row = "[aria-label=Servers] [data-key='%s']".formatted(other.cluster().view().self());
 			this.window.awaitText(row, URI.create(other.url("")).getAuthority());
 			this.window.awaitText("[aria-label=Servers]", "Housekeeper");
-			assertThat(this.window.find("cluster-console").getText()).doesNotContain("Raft", "Drained");
+			assertThat(this.window.find("cluster-console").getText()).doesNotContain("Raft", "Draining");
 			other.cluster().drain(Duration.ofSeconds(5));
-			this.window.awaitText(row, "Drained");
+			this.window.awaitText(row, "Draining");
 			this.window.takeScreenshot("database-mode");
 			this.window.click("nav", "Database");
 			this.window.awaitText("[aria-label=Database]", "Working", "Log size");

@@ -24,6 +24,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.openqa.selenium.Keys;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
 
 /**
  * Tests the console in an application that uses Spring MVC, a context path, form login,
@@ -127,7 +128,7 @@ class ConsoleTests {
 		assertThat(application.cluster().isDrained()).isFalse();
 		this.window.click(".view", "Drain");
 		this.window.click("dialog", "Drain");
-		this.window.awaitText("header", "Drained");
+		this.window.awaitText("header", "Draining");
 		this.window.click(".view", "Undrain");
 		this.window.click("dialog", "Undrain");
 		this.window.awaitText(".result", "This instance is in service");
@@ -278,10 +279,10 @@ class ConsoleTests {
 	void expellingIsRefusedIfTheMemberHasRegisteredAgain() {
 		open("operator", "view=members");
 		this.window.click(".view", "Expel");
-		application.cluster().drain(Duration.ofSeconds(5));
-		this.window.awaitText(".view", "No members");
-		application.cluster().undrain();
-		this.window.find("tbody tr");
+		long first = application.cluster().self().orElseThrow().incarnation();
+		application.cluster().metadata().leases().revoke(first);
+		await().atMost(Duration.ofSeconds(30))
+			.until(() -> application.cluster().self().filter((self) -> self.incarnation() > first).isPresent());
 		this.window.click("dialog", "Expel");
 		this.window.awaitText("dialog", "The operation failed", "has registered again");
 	}

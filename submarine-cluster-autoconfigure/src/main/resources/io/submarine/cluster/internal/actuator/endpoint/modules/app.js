@@ -254,7 +254,7 @@ export class ClusterConsole extends HTMLElement {
 		show(this.#figures, figures(this));
 		show(this.#head, h('h1', {}, text(status.application ?? status.cluster)), status.application && settings.clusters.length > 1 && badge(status.cluster),
 			settings.clusters.filter((name) => name !== status.cluster).map((name) => h('a', { href: this.link({ cluster: name, view: this.route.view }) }, text(name))),
-			h('small', { class: 'rest' }, 'as seen by ', instance(this, status.self)), status.drained && badge('Drained', 'warn'), !this.writable && badge('View only'),
+			h('small', { class: 'rest' }, 'as seen by ', instance(this, status.self)), status.drained && badge('Draining', 'warn'), !this.writable && badge('View only'),
 			button('Pause updates', () => this.#togglePause(), { 'aria-pressed': String(this.#paused) }));
 		show(this.#tabs, Object.keys(VIEWS).filter((view) => hasView(status, view)).map((view) => h('a', { href: this.link({ view }), 'aria-current': view === this.route.view && 'page' }, capitalized(view))));
 	}

@@ -12,9 +12,8 @@ export function serversSection(app) {
 	const actions = h('span', { class: 'row rest' });
 	const body = h('div', { class: 'card' });
 	const role = ({ leader, voter }) => (leader ? badge(app.status.database ? 'Housekeeper' : 'Raft leader', 'accent') : voter === false ? 'Not joined' : 'Server');
-	// A drained server keeps running, but leaves the member directory. Only that server knows why it is not registered.
-	const service = ({ self, reachable, hostName }) => (self ? app.status.drained && badge('Drained', 'warn')
-		: app.status.status === 'AVAILABLE' && (reachable ?? Boolean(app.status.database)) && !isPresent(hostName) && badge('Drained or unregistered', 'warn'));
+	const service = ({ self, reachable, hostName, draining }) => ((self ? app.status.drained : draining) ? badge('Draining', 'warn')
+		: !self && app.status.status === 'AVAILABLE' && (reachable ?? Boolean(app.status.database)) && !isPresent(hostName) && badge('Not registered', 'warn'));
 	panel(app, body, () => app.read('servers'), ({ servers }) => {
 		const { status } = app;
 		const leads = servers.some(({ self, leader }) => self && leader);
@@ -49,11 +48,11 @@ const snapshot = (app) => confirmOnThisInstance(app, 'snapshot', 'Write snapshot
 	`The server writes a snapshot of its state to ${app.status.database ? 'the database' : 'disk and truncates its Raft log'}. Reads and writes continue in the meantime.`);
 
 const drain = (app) => confirmOnThisInstance(app, 'drain', 'Drain', (self) => ['Drain ', self, '?'],
-	['The instance deregisters from the member directory and withdraws from its leader elections.',
+	['The instance starts no further jobs or tasks, and withdraws from its leader elections. It is listed as draining, so service discovery skips it.',
 		!app.status.database && ' If it is the Raft leader, it transfers leadership to another server. A drained server continues to vote and to store data.']);
 
 const undrain = (app) => confirmOnThisInstance(app, 'undrain', 'Undrain', (self) => ['Put ', self, ' back into service?'],
-	'The instance registers as a member again and rejoins its leader elections.');
+	'The instance accepts work again and rejoins its leader elections.');
 
 const transferLeadership = (app, server) => confirmOnThisInstance(app, 'transfer-leadership', 'Make leader', () => ['Make ', instance(app, server), ' the Raft leader?'],
 	'Writes are delayed briefly while leadership is transferred.', { server });
