@@ -17,9 +17,10 @@ public final class CallMetadata {
 
 	/**
 	 * The header that identifies the caller. It contains the name of a client or the
-	 * {@code host:port} address of a server.
+	 * {@code host:port} address of a server. Its name must differ from the one that
+	 * {@code EarlierRelease} recognizes.
 	 */
-	static final Metadata.Key<String> MEMBER = key("submarine-member");
+	static final Metadata.Key<String> MEMBER = key("submarine-caller");
 
 	/**
 	 * The header that contains the caller's role. Servers send {@link #PEER}, and clients
