@@ -33,6 +33,13 @@ public enum FormatLevel {
 	 */
 	public static final int NEWEST = values()[values().length - 1].number;
 
+	/**
+	 * The lowest format level at which this release serves requests. It does not work
+	 * together with releases below that level, so it raises the level of their data as
+	 * soon as it opens the data.
+	 */
+	public static final int REQUIRED = THIRD.number;
+
 	private final int number;
 
 	private final String schema;

@@ -24,42 +24,34 @@ import io.submarine.cluster.internal.support.concurrent.Loggers;
  * cluster, the first proposal also sets the history ID.
  * <p>
  * The format level is the highest level that all servers support, because a server would
- * have to stop if it did not support the level. If no size limit is configured for the
- * key-value store or the change feed, the limit is derived from the server with the
- * smallest heap. The leader calls {@link #configure} periodically, because servers can be
- * replaced at any time.
+ * have to stop if it did not support the level. It is at least
+ * {@link FormatLevel#REQUIRED} even while a voter is down, because the transport rejects
+ * earlier releases. {@link ClusterLimits} decides the limits. The leader calls
+ * {@link #configure} periodically, because servers can be replaced at any time.
  */
 record ClusterConfigurer(ServerSettings settings, Replica replica, ServerReports reports, VoterDriver voters,
-		GroupCommit commits) {
+		GroupCommit commits, StatusTracker status) {
 
 	private static final Logger logger = Loggers.get(ClusterConfigurer.class);
 
 	void configure() {
 		ClusterState state = this.replica.state();
 		List<ServerAddress> servers = this.voters.otherVoters();
-		Limits.Builder limits = state.limits().toBuilder();
-		Limits configured = this.settings.limits();
-		if (configured != null) {
-			// A limit that is not configured has the value 0, so mergeFrom keeps the
-			// current value.
-			limits.mergeFrom(ClusterLimits.derive(configured,
-					this.reports.minimum(servers, ServerReport::getStoreBytes, limits.getMaxStoreBytes()),
-					this.reports.minimum(servers, (report) -> report.getStoreBytes() / ClusterLimits.STORE_PER_FEED,
-							limits.getFeedMaxBytes())));
-		}
-		int level = Math.max(state.formatLevel(), (state.history() == 0) ? this.reports.firstFormatLevel(servers)
-				: (int) this.reports.minimum(servers, ServerReport::getFormatLevel, state.formatLevel()));
-		if (!FormatLevel.SECOND.appliesAt(level)) {
-			// Older servers would drop this limit, and their states would differ.
-			limits.clearTasksBytes();
-		}
-		if (!limits.build().equals(state.limits()) || level != state.formatLevel() || state.history() == 0) {
+		Limits limits = (state.history() == 0)
+				? ClusterLimits.first(state.limits(), this.reports.wantedLimits(List.of(), servers))
+				: ClusterLimits.next(state.limits(), this.reports.wantedLimits(servers, this.settings.peers()));
+		int supported = (state.history() == 0) ? this.reports.firstFormatLevel(servers)
+				: (int) this.reports.minimum(servers, ServerReport::getFormatLevel, state.formatLevel());
+		int level = Math.max(Math.max(state.formatLevel(), FormatLevel.REQUIRED), supported);
+		if (!limits.equals(state.limits()) || level != state.formatLevel() || state.history() == 0) {
 			Configure change = Configure.newBuilder()
 				.setLimits(limits)
 				.setFormatLevel(level)
 				.setHistory(this.voters.dataSet())
 				.build();
 			this.commits.submit(Command.newBuilder().setConfigure(change).build(), (reply) -> {
+				// The server becomes available at the required level.
+				this.status.update();
 				if (reply.hasFailure()) {
 					logger.error("Failed to update the limits of the cluster: {}", FailureText.of(reply.getFailure()));
 				}

@@ -13,7 +13,6 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 
 import io.submarine.cluster.ServerAddress;
-import io.submarine.cluster.internal.protocol.Limits;
 import io.submarine.cluster.internal.server.InitialState;
 import io.submarine.cluster.internal.server.ServerStatus;
 import io.submarine.cluster.internal.server.lifecycle.ServerFailure;
@@ -66,14 +65,12 @@ record RuntimeVoterHost(ServerContext context, ServerAddress address, RaftNode n
 	@Override
 	public Store store() {
 		ClusterState state = this.replica.state();
-		// Require heap space only if the store's size limit is derived from the heap
-		// sizes, not if it is configured. Cap the requirement at the limit: the store
-		// can exceed the limit by using its reserve, but a heap as large as those of the
-		// other servers must always be sufficient.
-		Limits configured = this.context.settings().limits();
-		long bytes = state.storeBytes() + state.transientBytes();
-		long neededBytes = (configured != null && configured.getMaxStoreBytes() == 0)
-				? Math.min(bytes, state.limits().getMaxStoreBytes()) : 0;
+		// The servers of a restored cluster have yet to choose the limits, so only the
+		// data
+		// must fit.
+		long limit = state.limits().getMaxStoreBytes();
+		long neededBytes = (state.history() != 0) ? limit
+				: Math.min(state.storeBytes() + state.transientBytes(), limit);
 		return new Store(state.history() != 0, state.formatLevel(), neededBytes);
 	}
 

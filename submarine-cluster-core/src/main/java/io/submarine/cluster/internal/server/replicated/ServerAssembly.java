@@ -158,12 +158,13 @@ final class ServerAssembly {
 			.setRecoveryDelayMillis(lockTrust.millisAtStart())
 			.setIndexAtStart(directory.lastIndex())
 			.setFormatLevel(settings.formatLevel())
+			.setLimits(settings.wantedLimits())
 			.build();
 
 		Replica replica = new Replica(ClusterState.empty(settings.cluster(), DefaultLimits.limits()));
 		DiskMonitor disk = new DiskMonitor(root, settings.minFreeDisk(), () -> replica.state().snapshotBytes(),
 				context.freeSpace());
-		ServerReports reports = new ServerReports(address, disk, settings.storeShare(), this::report, this::exchange,
+		ServerReports reports = new ServerReports(address, disk, settings.storeCapacity(), this::report, this::exchange,
 				Clock.SYSTEM);
 		RaftNode node = new RaftNode(settings.cluster(), identity.peer(), disk, ticker.timeoutExtension(), raft::isDown,
 				() -> reports.committedIndex(dataSet()), threads.raft(), failure::report);
@@ -219,7 +220,7 @@ final class ServerAssembly {
 				relay, status, commits, liveness, snapshots, transfer, voters,
 				new VoterReporter(voters, node, host, host, reports),
 				new RecoveryCheck(voters, host, reports, Clock.SYSTEM), watchdog, requests);
-		ClusterConfigurer configurer = new ClusterConfigurer(settings, replica, reports, voters, commits);
+		ClusterConfigurer configurer = new ClusterConfigurer(settings, replica, reports, voters, commits, status);
 		RoleChanges roles = new RoleChanges(this.parts, clock, configurer);
 		ApplyListener applyListener = new ApplyListener(status, this.checksums, reader, liveness, snapshots,
 				new ApplyEffects(relay, ClusterState::history, instrumentation));

@@ -38,11 +38,10 @@ import io.submarine.cluster.internal.server.write.GroupCommit;
  * @param reportInterval how often the leader reports the members that are sending
  * heartbeats
  * @param formatLevel the highest format level that this server can apply
- * @param limits the cluster-wide limits that this server sets when it is the leader, or
+ * @param limits the configured limits, with 0 for a size that follows the heap, or
  * {@code null} to keep the cluster's current limits
  * @param storeShare the size in bytes of the largest key-value store that fits in this
- * server's heap, alongside a change feed of a quarter of that size. If {@code limits}
- * sets no store size, the smallest value among the servers applies
+ * server's heap, alongside a change feed of a quarter of that size
  * @param topicBufferBytes the capacity of the buffer for relayed topic messages
  * @param snapshots the conditions that trigger a snapshot
  * @param writes the limits for writes that are queued on the leader
@@ -116,6 +115,14 @@ public record ServerSettings(String cluster, String displayName, ServerAddress s
 				electionTimeout.multipliedBy(QUORUM_LOSS_TIMEOUTS), recoveryDelay, localReadsWithoutQuorum,
 				REPORT_INTERVAL, FormatLevel.NEWEST, limits, ClusterLimits.storeShare(), topicBufferBytes, snapshots,
 				writes, minFreeDisk, restoreFrom, nodeOptions);
+	}
+
+	Limits wantedLimits() {
+		return (this.limits != null) ? ClusterLimits.wanted(this.limits, this.storeShare) : Limits.getDefaultInstance();
+	}
+
+	long storeCapacity() {
+		return ClusterLimits.capacity(this.limits, this.storeShare);
 	}
 
 	static Duration defaultStallTimeout(Duration electionTimeout) {

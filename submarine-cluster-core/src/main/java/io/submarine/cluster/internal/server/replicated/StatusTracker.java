@@ -13,13 +13,16 @@ import io.submarine.cluster.ClusterStatus;
 import io.submarine.cluster.ClusterView;
 import io.submarine.cluster.RaftRole;
 import io.submarine.cluster.ServerAddress;
+import io.submarine.cluster.internal.protocol.FormatLevel;
 import io.submarine.cluster.internal.protocol.Refusal;
 import io.submarine.cluster.internal.protocol.RequestRefusals;
+import io.submarine.cluster.internal.server.ClusterLimits;
 import io.submarine.cluster.internal.server.ServerStatus;
 import io.submarine.cluster.internal.server.raft.RaftNode;
 import io.submarine.cluster.internal.server.raft.RaftSettings;
 import io.submarine.cluster.internal.server.read.Replica;
 import io.submarine.cluster.internal.server.voters.ServerReports;
+import io.submarine.cluster.internal.state.ClusterState;
 import io.submarine.cluster.internal.support.concurrent.Clock;
 import io.submarine.cluster.internal.transport.raft.PeerIds;
 
@@ -408,8 +411,21 @@ final class StatusTracker {
 				RequestRefusals.notLeader(leader), refusal, refusal);
 	}
 
+	/**
+	 * Returns the status of a server that could serve requests. A follower that has
+	 * restarted with too little heap keeps voting, but never becomes ready, which halts a
+	 * rolling update. A leader keeps serving, because the other servers depend on it.
+	 */
 	private ServerStatus available() {
-		return status(ClusterStatus.AVAILABLE, null, null, null, null);
+		ClusterState state = this.replica.state();
+		if (state.formatLevel() < FormatLevel.REQUIRED || state.history() == 0) {
+			// The leader sets the level and the limits with its first command.
+			return starting();
+		}
+		String problem = this.leading ? null
+				: ClusterLimits.heapProblem(this.settings.storeCapacity(), state.limits().getMaxStoreBytes());
+		return (problem != null) ? refusingAll(ClusterStatus.UNAVAILABLE, problem, RequestRefusals.unavailable(problem))
+				: status(ClusterStatus.AVAILABLE, null, null, null, null);
 	}
 
 	private ServerStatus starting() {

@@ -1,6 +1,7 @@
 package io.submarine.cluster.internal.server.sql;
 
 import java.time.Duration;
+import java.util.List;
 import java.util.Objects;
 import java.util.concurrent.atomic.AtomicBoolean;
 
@@ -11,6 +12,7 @@ import io.submarine.cluster.internal.protocol.Configure;
 import io.submarine.cluster.internal.protocol.FailureText;
 import io.submarine.cluster.internal.protocol.Limits;
 import io.submarine.cluster.internal.protocol.Reply;
+import io.submarine.cluster.internal.server.ClusterLimits;
 import io.submarine.cluster.internal.server.liveness.LogLiveness;
 import io.submarine.cluster.internal.server.read.Replica;
 import io.submarine.cluster.internal.server.write.GroupCommit;
@@ -85,13 +87,14 @@ final class Housekeeper implements LogLiveness.Host {
 	/** Proposes the limits and the format level if the instances call for other ones. */
 	void configure() {
 		ClusterState state = this.replica.state();
-		Limits wanted = this.instances.isComplete() ? this.instances.limits() : null;
-		if (wanted == null) {
+		List<Limits> wishes = this.instances.wantedLimits();
+		if (wishes.isEmpty() || !this.instances.isComplete()) {
 			return;
 		}
+		Limits wanted = ClusterLimits.areChosen(state.limits()) ? ClusterLimits.next(state.limits(), wishes)
+				: ClusterLimits.first(state.limits(), wishes);
 		int level = Math.max(state.formatLevel(), this.instances.formatLevel());
-		boolean changes = level != state.formatLevel()
-				|| !state.limits().toBuilder().mergeFrom(wanted).build().equals(state.limits());
+		boolean changes = level != state.formatLevel() || !wanted.equals(state.limits());
 		if (changes && this.configuring.compareAndSet(false, true)) {
 			Configure change = Configure.newBuilder().setLimits(wanted).setFormatLevel(level).build();
 			this.commits.submit(Command.newBuilder().setConfigure(change).build(),
@@ -108,10 +111,7 @@ final class Housekeeper implements LogLiveness.Host {
 		}
 		this.configuring.set(false);
 		if (upgraded) {
-			logger.info(
-					"All instances of cluster '{}' have been upgraded, so the cluster now uses format level {}. "
-							+ "From now on, you can downgrade to an older release only by restoring a backup.",
-					this.context.settings().displayName(), this.replica.state().formatLevel());
+			Upgrade.announce(this.context, this.replica.state());
 		}
 	}
 

@@ -5,6 +5,8 @@ import java.util.random.RandomGenerator;
 
 import io.submarine.cluster.ServerAddress;
 import io.submarine.cluster.internal.protocol.InstanceReport;
+import io.submarine.cluster.internal.protocol.Limits;
+import io.submarine.cluster.internal.server.ClusterLimits;
 
 /**
  * What this process tells the other instances about itself. It outlives a reload. This
@@ -23,6 +25,8 @@ final class Identity {
 
 	private final long writer;
 
+	private final Limits limits;
+
 	private volatile ServerAddress address;
 
 	private volatile boolean ready;
@@ -33,11 +37,17 @@ final class Identity {
 		this.settings = settings;
 		this.random = random;
 		this.writer = random.nextLong();
+		this.limits = ClusterLimits.wanted(settings.limits(), ClusterLimits.storeShare(settings.heapBytes()));
 		this.address = (settings.self().port() != 0) ? settings.self() : randomAddress();
 	}
 
 	long writer() {
 		return this.writer;
+	}
+
+	/** Returns the limits that this instance would choose if it were the only server. */
+	Limits limits() {
+		return this.limits;
 	}
 
 	ServerAddress address() {
@@ -75,8 +85,7 @@ final class Identity {
 			.setReady(this.ready)
 			.setDrained(this.drained)
 			.setFormatLevel(this.settings.formatLevel());
-		return this.settings.isClient() ? report
-				: report.setAddress(this.address.toString()).setLimits(this.settings.limits());
+		return this.settings.isClient() ? report : report.setAddress(this.address.toString()).setLimits(this.limits);
 	}
 
 }

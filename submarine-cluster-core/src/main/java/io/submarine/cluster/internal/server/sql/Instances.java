@@ -29,7 +29,7 @@ final class Instances {
 	/** A late heartbeat. */
 	private static final long MAX_ROW_GAP_MILLIS = 2000;
 
-	/** How long a silent instance still keeps the format level from rising. */
+	/** How long a silent instance keeps the limits and the format level unchanged. */
 	private static final long REMEMBERED_MILLIS = 60_000;
 
 	private static final Comparator<Instance> BY_AGE = Comparator
@@ -147,32 +147,15 @@ final class Instances {
 	}
 
 	/**
-	 * Returns the lowest limits of the live servers, or {@code null} if there is none. A
-	 * server that is still starting counts only if none is ready, because a deployment
-	 * with a wrong limit may never become ready.
+	 * Returns the limits that each server wants. A silent server still counts, so that a
+	 * pause or a restart after a crash does not leave the decision to the others.
 	 */
-	@Nullable Limits limits() {
-		List<Instance> servers = liveServers();
-		boolean anyReady = servers.stream().anyMatch((instance) -> instance.report().getReady());
-		return servers.stream()
-			.filter((instance) -> instance.report().getReady() || !anyReady)
+	synchronized List<Limits> wantedLimits() {
+		return this.known.values()
+			.stream()
+			.filter((instance) -> !instance.isClient() && isRemembered(instance))
 			.map((instance) -> instance.report().getLimits())
-			.reduce(Instances::lowest)
-			.orElse(null);
-	}
-
-	/** A limit that only one of the releases knows is 0 in the other. */
-	private static Limits lowest(Limits first, Limits second) {
-		if (first.equals(second)) {
-			return first;
-		}
-		Limits.Builder lowest = first.toBuilder();
-		second.getAllFields().forEach((field, value) -> {
-			if (!first.hasField(field) || ((Number) value).longValue() < ((Number) first.getField(field)).longValue()) {
-				lowest.setField(field, value);
-			}
-		});
-		return lowest.build();
+			.toList();
 	}
 
 	/**

@@ -261,7 +261,8 @@ final class LogLifecycle {
 			if (firstIndex == 0) {
 				throw new LogStoreException(Problem.MISSING_TABLES,
 						"The table submarine_log has no rows of this cluster. "
-								+ "Restore the tables, or start an instance, which creates a new cluster.",
+								+ "Restore the tables. To start with an empty cluster instead, stop all instances "
+								+ "and then start them again.",
 						false, null);
 			}
 			LogRuntime runtime = load(threads);

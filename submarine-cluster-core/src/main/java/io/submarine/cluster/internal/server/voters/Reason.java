@@ -15,9 +15,7 @@ enum Reason {
 	RELEASE_TOO_OLD(
 			"%s needs a newer release to become a voter, because the cluster stores its data in format level %s"),
 
-	HEAP_TOO_SMALL("%s needs a larger heap to become a voter. Its heap can hold a "
-			+ "key-value store of %s bytes, but the store requires %s bytes. Restart it with a higher "
-			+ "-Xmx, or delete entries"),
+	HEAP_TOO_SMALL("%s cannot become a voter, because %s"),
 
 	DISK_TOO_FULL("%s needs more disk space to become a voter: %s"),
 

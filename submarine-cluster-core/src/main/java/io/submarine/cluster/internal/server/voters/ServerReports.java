@@ -1,9 +1,11 @@
 package io.submarine.cluster.internal.server.voters;
 
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.concurrent.ConcurrentHashMap;
@@ -15,6 +17,7 @@ import java.util.function.ToLongFunction;
 import java.util.stream.Collectors;
 
 import io.submarine.cluster.ServerAddress;
+import io.submarine.cluster.internal.protocol.Limits;
 import io.submarine.cluster.internal.protocol.Overview;
 import io.submarine.cluster.internal.protocol.ServerReport;
 import io.submarine.cluster.internal.protocol.ServerSummary;
@@ -34,9 +37,7 @@ import org.slf4j.Logger;
  * <p>
  * The reports also determine whether the leader accepts writes and which limits apply.
  * Writes require a majority of the servers to have enough disk space, so a minority of
- * full disks does not block them as long as the leader's own disk is not full. Limits
- * that must be the same on all servers are determined by the server with the lowest
- * capacity.
+ * full disks does not block them as long as the leader's own disk is not full.
  */
 public final class ServerReports {
 
@@ -102,8 +103,8 @@ public final class ServerReports {
 	/**
 	 * Creates an object that does not hold any reports of other servers yet.
 	 * @param disk the monitor of this server's disk
-	 * @param storeShare the size in bytes of the largest key-value store that fits into
-	 * this server's heap
+	 * @param storeShare the size in bytes of the largest key-value store that this server
+	 * accepts
 	 * @param identity supplies the part of this server's report that identifies the
 	 * server and its role
 	 */
@@ -339,11 +340,29 @@ public final class ServerReports {
 		for (ServerAddress server : servers) {
 			Received received = this.others.get(server);
 			// Ignore servers that are not voters. A new server at the address of a lost
-			// voter must meet the existing limits instead of lowering them.
+			// voter must not decide before it has become a voter itself.
 			minimum = Math.min(minimum,
 					(received != null && received.report.getHasVote()) ? number.applyAsLong(received.report) : present);
 		}
 		return minimum;
+	}
+
+	/**
+	 * Returns the limits that this server and the given servers want.
+	 * @param required the servers that want the current limits unless they have reported
+	 * @param optional the servers that count only if they have reported
+	 */
+	public List<Limits> wantedLimits(Collection<ServerAddress> required, Collection<ServerAddress> optional) {
+		List<Limits> wanted = new ArrayList<>(List.of(own().getLimits()));
+		for (ServerAddress server : required) {
+			Received received = this.others.get(server);
+			wanted.add((received != null) ? received.report.getLimits() : Limits.getDefaultInstance());
+		}
+		optional.stream()
+			.map(this.others::get)
+			.filter(Objects::nonNull)
+			.forEach((received) -> wanted.add(received.report.getLimits()));
+		return wanted;
 	}
 
 	/**

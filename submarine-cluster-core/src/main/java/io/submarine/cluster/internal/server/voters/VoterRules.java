@@ -13,6 +13,7 @@ import java.util.stream.Collectors;
 import com.alipay.sofa.jraft.entity.PeerId;
 import io.submarine.cluster.ServerAddress;
 import io.submarine.cluster.internal.protocol.ServerReport;
+import io.submarine.cluster.internal.server.ClusterLimits;
 import io.submarine.cluster.internal.transport.raft.PeerIds;
 import org.jspecify.annotations.Nullable;
 
@@ -63,8 +64,7 @@ public final class VoterRules {
 	 * Creates the rules for the state of the cluster at one point in time.
 	 * @param formatLevel the format level that the cluster currently uses
 	 * @param storeBytes the size in bytes of the key-value store that a new voter must be
-	 * able to hold, or 0 if the store is not limited by the smallest heap among the
-	 * servers
+	 * able to hold
 	 * @param reports the recent reports of all servers, including this server
 	 */
 	VoterRules(Voters voters, long dataSet, int formatLevel, long storeBytes,
@@ -168,8 +168,9 @@ public final class VoterRules {
 		if (report.getFormatLevel() < formatLevel) {
 			return Reason.RELEASE_TOO_OLD.with(server, formatLevel);
 		}
-		if (report.getStoreBytes() < storeBytes) {
-			return Reason.HEAP_TOO_SMALL.with(server, report.getStoreBytes(), storeBytes);
+		String heapProblem = ClusterLimits.heapProblem(report.getStoreBytes(), storeBytes);
+		if (heapProblem != null) {
+			return Reason.HEAP_TOO_SMALL.with(server, heapProblem);
 		}
 		return report.getDiskProblem().isEmpty() ? Decision.PROCEED
 				: Reason.DISK_TOO_FULL.with(server, report.getDiskProblem());

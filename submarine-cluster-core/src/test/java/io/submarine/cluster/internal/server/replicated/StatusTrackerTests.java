@@ -10,6 +10,10 @@ import org.junit.jupiter.api.Test;
 
 import io.submarine.cluster.ClusterStatus;
 import io.submarine.cluster.ServerAddress;
+import io.submarine.cluster.internal.protocol.Command;
+import io.submarine.cluster.internal.protocol.CommandBatch;
+import io.submarine.cluster.internal.protocol.Configure;
+import io.submarine.cluster.internal.protocol.FormatLevel;
 import io.submarine.cluster.internal.protocol.Refusal;
 import io.submarine.cluster.internal.server.ServerStatus;
 import io.submarine.cluster.internal.server.raft.RaftNode;
@@ -17,6 +21,7 @@ import io.submarine.cluster.internal.server.read.Replica;
 import io.submarine.cluster.internal.server.storage.DiskMonitor;
 import io.submarine.cluster.internal.server.voters.ServerReports;
 import io.submarine.cluster.internal.state.ClusterState;
+import io.submarine.cluster.internal.state.ClusterStateMachine;
 import io.submarine.cluster.internal.state.DefaultLimits;
 import io.submarine.cluster.internal.support.concurrent.SimulatedScheduler;
 
@@ -42,8 +47,9 @@ class StatusTrackerTests {
 
 	private final List<Refusal> readRejections = new ArrayList<>();
 
-	private final StatusTracker tracker = new StatusTracker(SETTINGS, SELF, PEERS, 0,
-			new Replica(ClusterState.empty("test", DefaultLimits.limits())), this.node,
+	private final Replica replica = new Replica(stateAt(FormatLevel.REQUIRED));
+
+	private final StatusTracker tracker = new StatusTracker(SETTINGS, SELF, PEERS, 0, this.replica, this.node,
 			new ServerReports(SELF, this.disk, 0, mock(), mock(), this.clock), this.clock, mock(), null,
 			this.readRejections::add);
 
@@ -125,6 +131,24 @@ class StatusTrackerTests {
 		assertThat(this.tracker.stalenessMillis()).isEqualTo(30_000);
 		this.tracker.caughtUp();
 		assertThat(this.tracker.stalenessMillis()).isZero();
+	}
+
+	@Test
+	void serverIsAvailableOnlyAtTheRequiredFormatLevel() {
+		this.replica.publish(stateAt(FormatLevel.REQUIRED - 1), 1);
+		this.tracker.becameLeader(1);
+		assertThat(this.tracker.now().status()).isEqualTo(ClusterStatus.STARTING);
+		this.replica.publish(stateAt(FormatLevel.REQUIRED), 2);
+		assertThat(after(Duration.ZERO).status()).isEqualTo(ClusterStatus.AVAILABLE);
+	}
+
+	private static ClusterState stateAt(int level) {
+		Command.Builder configure = Command.newBuilder()
+			.setConfigure(Configure.newBuilder().setHistory(1).setFormatLevel(level));
+		return ClusterStateMachine
+			.apply(ClusterState.empty("test", DefaultLimits.limits()),
+					CommandBatch.newBuilder().addCommands(configure).build())
+			.state();
 	}
 
 	private void follow() {

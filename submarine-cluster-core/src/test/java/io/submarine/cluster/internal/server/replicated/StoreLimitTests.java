@@ -11,8 +11,8 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
+import io.submarine.cluster.ClusterStatus;
 import io.submarine.cluster.ServerAddress;
-import io.submarine.cluster.internal.protocol.FailureText;
 import io.submarine.cluster.internal.protocol.Limits;
 import io.submarine.cluster.internal.state.DefaultLimits;
 import io.submarine.cluster.internal.transport.TransportSettings;
@@ -27,6 +27,11 @@ import static org.assertj.core.api.Assertions.assertThat;
  */
 @Tag("server")
 class StoreLimitTests {
+
+	private static final long MB = 1 << 20;
+
+	private static final List<String> ADVICE = List.of("the heap of 128 MB is too small", "needs a heap of 256 MB",
+			"submarine.cluster.metadata.max-store-size=32MB", "submarine.cluster.feed.max-size=8MB");
 
 	private static final Limits FROM_HEAPS = DefaultLimits.limits()
 		.toBuilder()
@@ -58,39 +63,52 @@ class StoreLimitTests {
 	}
 
 	@Test
-	void storeLimitFollowsTheSmallestHeapAndShrinksWhenAServerRestartsWithLessHeap() {
-		try (TestCluster cluster = cluster(FROM_HEAPS, 9_000_000, 8_000_000, 9_000_000).start();
-				TestCluster smaller = cluster(FROM_HEAPS, 9_000_000, 8_000_000, 100_000)) {
-			awaitLimit(cluster.servers(), 8_000_000);
-			assertThat(cluster.servers()).extracting(StoreLimitTests::feedLimit).containsOnly(2_000_000L);
-			for (int i = 0; i < 10; i++) {
-				cluster.put("k" + i, "v".repeat(20_000));
-			}
+	void serverThatRestartsWithTooLittleHeapIsUnavailableAndLowersNoLimit() {
+		try (TestCluster cluster = cluster(FROM_HEAPS, 96 * MB, 64 * MB, 96 * MB).start();
+				TestCluster smaller = cluster(FROM_HEAPS, 96 * MB, 64 * MB, 32 * MB)) {
+			awaitLimit(cluster.servers(), 64 * MB);
+			assertThat(cluster.servers()).extracting(StoreLimitTests::feedLimit).containsOnly(16 * MB);
 			cluster.servers().get(2).stop();
-			smaller.servers().get(2).start();
-			awaitLimit(cluster.servers().subList(0, 2), 100_000);
-			assertThat(FailureText.of(cluster.put("more", "v").getFailure())).contains("limit of 100000 bytes",
-					"submarine.cluster.metadata.max-store-size", "Delete entries");
-			assertThat(TestClient.of(cluster.leader()).read("k0")).hasSize(20_000);
-			TestClient.of(cluster.leader()).join("_cluster/interpreters/a", Duration.ofMinutes(1));
+			cluster.put("while down");
+			JRaftClusterServer small = smaller.servers().get(2);
+			small.start();
+			TestCluster.awaitStatus(small, ClusterStatus.UNAVAILABLE);
+			assertThat(small.view().detail()).contains(ADVICE);
+			cluster.put("afterward");
+			assertThat(cluster.state('a').limits().getMaxStoreBytes()).isEqualTo(64 * MB);
 		}
 	}
 
 	@Test
-	void newServerDoesNotBecomeAVoterIfItsHeapIsTooSmallForTheStore() {
-		try (TestCluster cluster = cluster(FROM_HEAPS, 9_000_000, 9_000_000, 9_000_000).start();
-				TestCluster smaller = cluster(FROM_HEAPS, 9_000_000, 9_000_000, 100_000)) {
-			for (int i = 0; i < 10; i++) {
-				cluster.put("k" + i, "v".repeat(20_000));
-			}
+	void newServerDoesNotBecomeAVoterIfItsHeapIsTooSmallForTheLimits() {
+		try (TestCluster cluster = cluster(FROM_HEAPS, 64 * MB, 64 * MB, 64 * MB).start();
+				TestCluster smaller = cluster(FROM_HEAPS, 64 * MB, 64 * MB, 32 * MB)) {
 			cluster.servers().get(2).stop();
 			FileSystemUtils.deleteRecursively(this.root.resolve("server-" + this.addresses.get(2).port()).toFile());
 			smaller.servers().get(2).start();
-			Awaitility.await()
-				.atMost(Duration.ofSeconds(60))
-				.until(() -> String.valueOf(cluster.leader().voters().waitingFor()), (reason) -> reason.contains(
-						"needs a larger heap to become a voter. Its heap can hold a key-value store of 100000 bytes"));
-			assertThat(cluster.put("more", "v").hasPut()).isTrue();
+			TestCluster.eventually()
+				.untilAsserted(
+						() -> assertThat(cluster.leader().voters().waitingFor()).contains("cannot become a voter")
+							.contains(ADVICE));
+			cluster.put("afterward");
+			assertThat(cluster.state('a').limits().getMaxStoreBytes()).isEqualTo(64 * MB);
+		}
+	}
+
+	@Test
+	void configuredLimitLetsSmallerServersJoinAndAppliesWhenTheLastServerHasIt() {
+		try (TestCluster cluster = new TestCluster()) {
+			cluster.customizer = (settings) -> settings.limits(FROM_HEAPS).storeShare(64 * MB);
+			cluster.bootstrap("abc");
+			Limits lower = FROM_HEAPS.toBuilder().setMaxStoreBytes(8 * MB).build();
+			cluster.customizer = (settings) -> settings.limits(lower).storeShare(32 * MB);
+			cluster.roll("ab", "abc");
+			// Each new Raft leader decides the limits before it accepts a write.
+			cluster.stop("c");
+			cluster.put("while mixed");
+			assertThat(cluster.state(cluster.leaderName()).limits().getMaxStoreBytes()).isEqualTo(64 * MB);
+			cluster.start("c", "abc");
+			awaitLimit(cluster.servers(), 8 * MB);
 		}
 	}
 

@@ -86,22 +86,42 @@ class HousekeeperTests extends LogTestSupport {
 	}
 
 	@Test
-	void limitsAreTheLowestOfTheReadyServers() {
+	void limitFallsOnlyWhenAllServersWantALowerOne() {
 		LogInstance first = start("a", (options) -> limitLeases(options, 3_000));
 		start("c", (options) -> {
-			limitLeases(options, 1_000);
+			limitLeases(options, 4_000);
 			options.client = true;
 		});
-		LogInstance starting = start("b", (options) -> {
+		LogInstance second = start("b", (options) -> limitLeases(options, 2_000));
+		start("d", (options) -> limitLeases(options, 1_000));
+		advance(10);
+		assertThat(state(second).limits().getMaxLeases()).isEqualTo(3_000);
+		var _ = runtime(first).leave();
+		await(1, () -> state(second).limits().getMaxLeases() == 2_000);
+	}
+
+	@Test
+	void limitRisesOnlyWhenAllServersWantAHigherOne() {
+		LogInstance first = start("a", (options) -> limitLeases(options, 1_000));
+		LogInstance second = start("b", (options) -> limitLeases(options, 3_000));
+		start("c", (options) -> {
 			limitLeases(options, 2_000);
 			options.ready = false;
 		});
-		advance(4);
-		assertThat(state(first).limits().getMaxLeases()).isEqualTo(3_000);
-		starting.server.applicationReady();
-		await(3, () -> state(first).limits().getMaxLeases() == 2_000);
-		starting.crash();
-		await(6, () -> state(first).limits().getMaxLeases() == 3_000);
+		advance(10);
+		assertThat(state(second).limits().getMaxLeases()).isEqualTo(1_000);
+		var _ = runtime(first).leave();
+		await(1, () -> state(second).limits().getMaxLeases() == 2_000);
+	}
+
+	@Test
+	void silentServerKeepsTheLimitsForAMinute() {
+		LogInstance first = start("a", (options) -> limitLeases(options, 3_000));
+		LogInstance second = start("b", (options) -> limitLeases(options, 2_000));
+		first.crash();
+		advance(55);
+		assertThat(state(second).limits().getMaxLeases()).isEqualTo(3_000);
+		await(10, () -> state(second).limits().getMaxLeases() == 2_000);
 	}
 
 	private static void limitLeases(LogInstance.Options options, int leases) {
