@@ -4,6 +4,7 @@ import io.grpc.Status;
 import io.submarine.cluster.ServerAddress;
 import io.submarine.cluster.internal.protocol.LinkException;
 import io.submarine.cluster.internal.security.AuthenticationException;
+import io.submarine.cluster.internal.transport.guard.EarlierRelease;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -48,7 +49,7 @@ public final class StatusTranslator {
 	 */
 	public static String describe(ServerAddress address, Status status) {
 		Throwable cause = status.getCause();
-		String description = status.getDescription();
+		String description = EarlierRelease.explain(status).getDescription();
 		String first = (description != null) ? description.lines().findFirst().orElse("") : "";
 		if (cause != null && cause.getMessage() != null) {
 			first = first.isEmpty() ? cause.getMessage() : first + ": " + cause.getMessage();

@@ -69,6 +69,16 @@ class PlainGrpcClientTests {
 	}
 
 	@Test
+	void callerOfAnEarlierReleaseIsRejectedWithTheUpgradeStep() {
+		Metadata headers = new Metadata();
+		headers.put(Metadata.Key.of("submarine-cluster", Metadata.ASCII_STRING_MARSHALLER), Loopback.CLUSTER);
+		headers.put(Metadata.Key.of("submarine-member", Metadata.ASCII_STRING_MARSHALLER), "earlier");
+		assertEnds(Status.Code.UNAUTHENTICATED, "stop all instances of the earlier release",
+				() -> ask(ClusterMethods.CALL, Requests.newBuilder().addRequests(Loopback.request(1)).build(),
+						headers));
+	}
+
+	@Test
 	void callerFromAnotherClusterIsRejected() {
 		assertEnds(Status.Code.FAILED_PRECONDITION, "workbench-server", () -> ask(ClusterMethods.CALL,
 				Requests.getDefaultInstance(), CallMetadata.of(new Identity("workbench-server", "python", false))));

@@ -167,7 +167,7 @@ public final class RawConnection implements Closeable {
 		header(block, "te", "trailers");
 		header(block, "content-type", "application/grpc");
 		header(block, "submarine-cluster", cluster);
-		header(block, "submarine-member", "attacker");
+		header(block, "submarine-caller", "attacker");
 		return block.toByteArray();
 	}
 

@@ -46,7 +46,8 @@ record CallGuard(Function<String, @Nullable String> members, Predicate<String> o
 			return new ServerCall.Listener<>() {
 			};
 		}
-		Status violation = check(connection, call, CallMetadata.caller(headers), headers.get(CallMetadata.ENVIRONMENT));
+		Status violation = EarlierRelease.isCaller(headers) ? EarlierRelease.REJECTION
+				: check(connection, call, CallMetadata.caller(headers), headers.get(CallMetadata.ENVIRONMENT));
 		if (violation == null && isMisdirected(headers)) {
 			return rejectMisdirected(call, headers);
 		}
