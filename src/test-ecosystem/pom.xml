@@ -17,6 +17,7 @@
 	<modules>
 		<module>spring-boot</module>
 		<module>libraries</module>
+		<module>other-starters</module>
 		<module>local-state</module>
 		<module>rate-limits</module>
 		<module>database</module>

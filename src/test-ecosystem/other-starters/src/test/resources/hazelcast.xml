@@ -1,0 +1,1 @@
+<hazelcast xmlns="http://www.hazelcast.com/schema/config"/>
