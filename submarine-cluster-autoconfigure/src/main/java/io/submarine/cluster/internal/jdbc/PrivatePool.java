@@ -116,7 +116,7 @@ final class PrivatePool implements ConnectionSource {
 		HikariPool created = connect();
 		this.pool = created;
 		this.hasConnected = true;
-		return created.getConnection();
+		return created.getConnection(RECONNECT_MILLIS);
 	}
 
 	/**
@@ -283,14 +283,19 @@ final class PrivatePool implements ConnectionSource {
 		config.setMaxLifetime(0);
 		config.setIdleTimeout(0);
 		config.setKeepaliveTime(KEEPALIVE_MILLIS);
-		// The first connection also loads the driver and the TLS classes.
-		config.setConnectionTimeout(
-				this.hasConnected ? RECONNECT_MILLIS : Math.max(RECONNECT_MILLIS, config.getConnectionTimeout()));
+		// Hikari turns this timeout into the login timeout of its DataSource, so it must
+		// not change if the application's pool uses the same object.
+		if (config.getDataSource() == null && config.getDataSourceJNDI() == null) {
+			// The first connection also loads the driver and the TLS classes.
+			config.setConnectionTimeout(
+					this.hasConnected ? RECONNECT_MILLIS : Math.max(RECONNECT_MILLIS, config.getConnectionTimeout()));
+		}
 		config.setValidationTimeout(VALIDATION_MILLIS);
 		config.setInitializationFailTimeout(1);
 		config.setLeakDetectionThreshold(0);
 		config.setAutoCommit(true);
-		config.setTransactionIsolation(isolation(config));
+		// PgBouncer would pass a level on to the application's transactions.
+		config.setTransactionIsolation(null);
 		config.setRegisterMbeans(false);
 		config.setAllowPoolSuspension(false);
 		config.setScheduledExecutor(null);
@@ -303,18 +308,6 @@ final class PrivatePool implements ConnectionSource {
 		config.setMetricsTrackerFactory(null);
 		config.validate();
 		return config;
-	}
-
-	/**
-	 * Returns the isolation level, or {@code null} for the default of the database. MySQL
-	 * and MariaDB reject writes with READ COMMITTED if their binary log records
-	 * statements. No level is set elsewhere, because PgBouncer would pass the level on to
-	 * the application's transactions.
-	 */
-	private static @Nullable String isolation(HikariConfig config) {
-		boolean mysql = String.valueOf(config.getJdbcUrl()).matches("jdbc[^/]*:(mysql|mariadb)[:+].*")
-				|| String.valueOf(config.getDataSourceClassName()).matches("(com\\.mysql|org\\.mariadb)\\..*");
-		return mysql ? "TRANSACTION_REPEATABLE_READ" : null;
 	}
 
 	@Override
@@ -389,15 +382,22 @@ final class PrivatePool implements ConnectionSource {
 		public Properties getDataSourceProperties() {
 			Properties properties = new Properties();
 			properties.putAll(super.getDataSourceProperties());
-			if (String.valueOf(getJdbcUrl()).contains(":postgresql:")
-					|| String.valueOf(getDataSourceClassName()).startsWith("org.postgresql.")) {
+			String url = String.valueOf(getJdbcUrl());
+			String type = getDataSourceClassName();
+			// Hikari prefers the class to the URL, and rejects properties that it lacks.
+			if ((type != null) ? type.startsWith("org.postgresql.") : url.contains(":postgresql:")) {
 				properties.setProperty("prepareThreshold", "0");
 				// A statement that has timed out waits for the response to its
 				// cancellation, which a frozen server never sends.
 				properties.setProperty("cancelSignalTimeout", "1");
 				// The driver ignores the JVM-wide login timeout, and would wait forever.
-				properties.setProperty("socketTimeout",
-						Long.toString(Math.max(LOGIN_MILLIS, getConnectionTimeout()) / 1000));
+				// The
+				// AWS wrapper reads this property as milliseconds, and shares it with the
+				// connections that monitor the database for the application.
+				if (!url.contains(":aws-wrapper:")) {
+					properties.setProperty("socketTimeout",
+							Long.toString(Math.max(LOGIN_MILLIS, getConnectionTimeout()) / 1000));
+				}
 			}
 			return properties;
 		}
