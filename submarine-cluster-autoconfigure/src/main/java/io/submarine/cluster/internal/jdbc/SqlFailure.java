@@ -52,7 +52,9 @@ enum SqlFailure {
 			case 1062 -> DUPLICATE_KEY;
 			case 1020 -> ROLLED_BACK;
 			case 1046, 1049 -> NO_SCHEMA;
-			case 1040, 1203, 1226 -> CONNECTION_LIMIT;
+			case 1040, 1203 -> CONNECTION_LIMIT;
+			// A user can also be limited to a number of queries or updates per hour.
+			case 1226 -> String.valueOf(ex.getMessage()).contains("_connections") ? CONNECTION_LIMIT : OTHER;
 			case 1044, 1142, 1143 -> NO_PRIVILEGE;
 			case 1290, 1792, 1836, 3989 -> READ_ONLY;
 			default -> switch (state) {
@@ -135,8 +137,8 @@ enum SqlFailure {
 			.formatted(schemaFile);
 		return switch (this) {
 			case NO_TABLE -> running
-					? "Restore the tables, or start an instance, which creates a new cluster. Do not start an instance "
-							+ "while a restore is running."
+					? "Restore the tables. To start with an empty cluster instead, stop all instances and then start "
+							+ "them again."
 					: create + ", or set submarine.cluster.database.initialize-schema=always. " + SELECT_SCHEMA;
 			case NO_COLUMN -> create + ".";
 			case NO_PRIVILEGE -> create + " if they do not exist. Grant SELECT, INSERT, UPDATE and DELETE on "
@@ -165,8 +167,9 @@ enum SqlFailure {
 					+ "After a failover, stop the former primary.";
 			case COMPETING_TABLES -> "Set spring.datasource.hikari.schema to the schema that all instances of this "
 					+ "cluster use. The database user needs the USAGE privilege on that schema.";
-			default ->
+			case TIMEOUT, ROLLED_BACK ->
 				"Check the log of the database, and whether another session has locked the tables of the cluster.";
+			case DUPLICATE_KEY, OTHER -> "Check the log and the settings of the database.";
 		};
 	}
 
