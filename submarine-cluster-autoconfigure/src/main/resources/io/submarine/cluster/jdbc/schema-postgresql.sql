@@ -43,3 +43,16 @@ CREATE OR REPLACE FUNCTION submarine_next(VARCHAR, BIGINT, BIGINT, BIGINT) RETUR
 LANGUAGE plpgsql VOLATILE SET enable_seqscan = off AS '
 	BEGIN RETURN (SELECT MAX(idx + 1) FROM submarine_log WHERE name = $1 AND idx >= $2
 	HAVING SUM(CASE WHEN idx = $2 AND tag = $3 THEN 1 WHEN writer = $4 THEN 2 ELSE 0 END) = 1); END';
+
+-- Supabase serves tables over HTTP to the roles anon and authenticated, and grants them every new table. The tables
+-- contain sessions, so this statement revokes those privileges. The lock lets several instances run it at the same time.
+DO '
+	DECLARE granted RECORD; BEGIN FOR granted IN
+		SELECT DISTINCT c.oid::regclass AS relation, r.rolname
+		FROM pg_class c, aclexplode(c.relacl) a JOIN pg_roles r ON r.oid = a.grantee
+		WHERE c.oid IN (to_regclass(''submarine_head''), to_regclass(''submarine_log''),
+				to_regclass(''submarine_snapshot''), to_regclass(''submarine_outbox''))
+			AND r.rolname IN (''anon'', ''authenticated'') AND r.rolname <> current_user
+			AND pg_has_role(c.relowner, ''USAGE'')
+	LOOP PERFORM pg_advisory_xact_lock(hashtext(''submarine-cluster-schema'')); EXECUTE
+		format(''REVOKE ALL ON %s FROM %I'', granted.relation, granted.rolname); END LOOP; END';

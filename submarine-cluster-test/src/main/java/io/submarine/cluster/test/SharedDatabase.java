@@ -3,8 +3,10 @@ package io.submarine.cluster.test;
 import java.sql.Connection;
 import java.sql.DriverManager;
 import java.sql.PreparedStatement;
+import java.sql.ResultSet;
 import java.sql.SQLException;
 import java.sql.Statement;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.atomic.AtomicBoolean;
@@ -125,13 +127,30 @@ final class SharedDatabase {
 	private void deleteRows(DataSource source) throws SQLException {
 		try (Connection connection = source.getConnection()) {
 			for (String table : TABLES) {
+				// With sql_safe_updates, MySQL rejects a DELETE that cannot use a key.
 				try (PreparedStatement delete = connection
-					.prepareStatement("DELETE FROM " + table + " WHERE name LIKE ?")) {
-					delete.setString(1, "%" + this.name + "%");
-					delete.executeUpdate();
+					.prepareStatement("DELETE FROM " + table + " WHERE name = ?")) {
+					for (String cluster : clustersIn(connection, table)) {
+						delete.setString(1, cluster);
+						delete.executeUpdate();
+					}
 				}
 			}
 		}
+	}
+
+	private List<String> clustersIn(Connection connection, String table) throws SQLException {
+		List<String> clusters = new ArrayList<>();
+		try (PreparedStatement query = connection
+			.prepareStatement("SELECT DISTINCT name FROM " + table + " WHERE name LIKE ?")) {
+			query.setString(1, "%" + this.name + "%");
+			try (ResultSet row = query.executeQuery()) {
+				while (row.next()) {
+					clusters.add(row.getString(1));
+				}
+			}
+		}
+		return clusters;
 	}
 
 	/** Spring Boot keeps an embedded H2 database until the JVM exits. */

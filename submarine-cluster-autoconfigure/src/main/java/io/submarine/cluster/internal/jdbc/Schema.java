@@ -11,8 +11,8 @@ import java.sql.SQLException;
 import java.util.List;
 import java.util.Locale;
 import java.util.Objects;
-
-import io.submarine.cluster.ClusterStartException;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /**
  * Creates and checks the tables.
@@ -38,11 +38,7 @@ record Schema(String file, String url) {
 			case "PostgreSQL" -> "postgresql";
 			case "MySQL", "MariaDB" -> "mysql";
 			case "H2" -> "h2";
-			default -> throw new ClusterStartException(
-					"Database mode does not support %s. It supports PostgreSQL, MySQL, MariaDB and H2."
-						.formatted(product),
-					"Annotate a DataSource bean for a supported database with @ClusterDataSource, or use "
-							+ "a server list.");
+			default -> throw SupportedDatabases.unsupported(product);
 		};
 		return new Schema(FILES.replace("*", platform), String.valueOf(connection.getMetaData().getURL()));
 	}
@@ -104,11 +100,10 @@ record Schema(String file, String url) {
 		if (isPostgres()) {
 			Postgres.checkBeforeCreation(statements, cluster);
 		}
-		// The function comes last, and its body contains a semicolon.
-		String[] ddl = read().replaceAll("(?m)^--.*$", "").split(";", TABLES.size() + 1);
+		List<String> ddl = ddl();
 		for (int i = 0; i < TABLES.size() + (isPostgres() ? 1 : 0); i++) {
 			try {
-				statements.execute(ddl[i].strip());
+				statements.execute(ddl.get(i));
 			}
 			catch (SQLException ex) {
 				// Even with IF NOT EXISTS, the statement can fail if another instance
@@ -118,6 +113,25 @@ record Schema(String file, String url) {
 				}
 			}
 		}
+	}
+
+	/**
+	 * Revokes the privileges of the roles through which Supabase serves tables over HTTP.
+	 * A restore or an earlier release can have left them on tables that already exist.
+	 */
+	void revokeWebAccess(Statements statements) throws SQLException {
+		if (isPostgres()) {
+			statements.execute(ddl().getLast());
+		}
+	}
+
+	/**
+	 * Returns the statements of the file, each of which ends with the first semicolon at
+	 * the end of a line. On PostgreSQL, the function and the revocation follow the
+	 * tables.
+	 */
+	private List<String> ddl() {
+		return Stream.of(read().replaceAll("(?m)^--.*$", "").strip().split("(?m);$")).map(String::strip).toList();
 	}
 
 	private String read() {
@@ -144,7 +158,7 @@ record Schema(String file, String url) {
 			}
 		}
 		for (Table table : TABLES.subList(1, TABLES.size())) {
-			statements.update("DELETE FROM %s WHERE 1 = 0".formatted(table.name()));
+			statements.update("DELETE FROM %s WHERE %s".formatted(table.name(), table.absentRow()));
 		}
 	}
 
@@ -158,6 +172,18 @@ record Schema(String file, String url) {
 	}
 
 	private record Table(String name, String columns, String key) {
+
+		/**
+		 * Returns a condition that matches no row, because no cluster has an empty name.
+		 * It names the whole key, so that MySQL accepts it with {@code sql_safe_updates},
+		 * and does not wait for a neighboring row that an open transaction has inserted.
+		 */
+		String absentRow() {
+			return Stream.of(this.key.split(", "))
+				.filter((column) -> !column.equals("name"))
+				.map((column) -> " AND " + column + " = 0")
+				.collect(Collectors.joining("", "name = ''", ""));
+		}
 
 		boolean hasPrimaryKey(Connection connection) throws SQLException {
 			DatabaseMetaData database = connection.getMetaData();

@@ -84,7 +84,9 @@ class OutboxTests {
 		if (!platform.equals("h2")) {
 			assumeTrue(platform.equals("mysql") ? Product.MARIADB.isInstalled() : PostgresServer.isInstalled());
 			this.server = platform.equals("mysql") ? new MySqlServer(Product.MARIADB) : PostgresServer.start();
-			this.url = this.server.createDatabase();
+			// This mode rejects a DELETE that does not use a key.
+			this.url = this.server.createDatabase()
+					+ (platform.equals("mysql") ? "&sessionVariables=sql_safe_updates=1" : "");
 		}
 		Instance withoutTable = start("spring.application.name=other");
 		withoutTable.commit(() -> withoutTable.publish("no table"));
