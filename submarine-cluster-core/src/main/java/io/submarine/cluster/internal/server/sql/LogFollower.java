@@ -219,8 +219,8 @@ final class LogFollower {
 	private @Nullable AppliedRow apply(LogRow row, ByteString bytes) {
 		long index = row.id().index();
 		try {
-			RowContent content = RowContent.parseFrom(bytes);
 			ClusterState before = this.replica.state();
+			RowContent content = Upgrade.withoutLateRow(RowContent.parseFrom(bytes), before);
 			Applied applied = ClusterStateMachine.applyRow(before, index, row.timeMillis(), content.getRenewalsList(),
 					content.getCommandsList());
 			int level = Math.max(content.getFormatLevel(), applied.state().formatLevel());

@@ -152,6 +152,7 @@ final class LogRuntime implements LogFollower.Listener, LogAppender.Host {
 
 	private void join() {
 		this.follower.poll();
+		Joining.admit(this.context, this.follower, this.replica, this.end);
 		if (this.end.hasHappened()) {
 			return;
 		}
