@@ -92,10 +92,12 @@ public interface ClusterSessionRepository extends FindByIndexNameSessionReposito
 	 * {@code submarine.cluster.sessions.max-staleness}. The session of the current HTTP
 	 * request is loaded only once, and further calls on the request's thread return the
 	 * same object. Reading an application's attribute that cannot be deserialized throws
-	 * an {@link IllegalStateException}, until no instance has read it for ten minutes. It
-	 * then has the value {@code null}, as Spring's unreadable attributes always do.
+	 * an {@link IllegalStateException}. If no instance has read that attribute within ten
+	 * minutes and this instance cannot read it either, this method deletes the session.
+	 * Unreadable attributes of Spring Security and Spring's web frameworks have the value
+	 * {@code null}, so an unreadable login counts as no login.
 	 * @param id the session ID
-	 * @return the session, or {@code null} if it does not exist or has expired
+	 * @return the session, or {@code null} if it does not exist or has ended
 	 * @throws SessionUnavailableException if the cluster is unavailable
 	 */
 	@Override

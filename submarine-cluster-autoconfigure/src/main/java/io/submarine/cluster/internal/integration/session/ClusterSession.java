@@ -42,6 +42,13 @@ final class ClusterSession implements Session {
 	private static final Pattern MANAGED = Pattern.compile("SPRING_|org\\.springframework\\.|submarine\\.");
 
 	/**
+	 * Matches the attributes whose absence grants nothing. Their owners start again, for
+	 * example with a login, and many of them are read by every request.
+	 */
+	private static final Pattern EXPENDABLE = Pattern.compile(
+			"SPRING_SECURITY_|org\\.springframework\\.(security|web)\\.|" + Pattern.quote(StoredAttributes.TOKENS));
+
+	/**
 	 * The prefix of the hidden attributes that record since when no instance has been
 	 * able to read an attribute.
 	 */
@@ -119,28 +126,43 @@ final class ClusterSession implements Session {
 		if (value != null) {
 			this.attributes.remove(UNREADABLE_SINCE + name);
 		}
-		// Spring recovers from the absence of its attributes, for example with a login.
-		else if (attribute != null && !this.lenient && !MANAGED.matcher(name).lookingAt()
+		else if (attribute != null && !this.lenient && !EXPENDABLE.matcher(name).lookingAt()
 				&& !SessionChanges.PRINCIPAL_ATTRIBUTES.contains(name)) {
-			rejectUnreadable(name);
+			throw unreadable(name);
 		}
 		return (T) value;
 	}
 
 	/**
-	 * Fails while another release may still use an attribute, because the caller would
-	 * replace an absent attribute. Failing forever would lock the user out.
+	 * Records the first failure to read an attribute. The attribute must never appear to
+	 * be absent, because it may restrict the user, as a pending second factor does.
 	 */
-	private void rejectUnreadable(String name) {
-		long now = this.clock.wallMillis();
-		ByteString since = this.attributes.computeIfAbsent(UNREADABLE_SINCE + name, (key) -> new Attribute(key,
-				ByteString.copyFrom(ByteBuffer.allocate(Long.BYTES).putLong(0, now)))).bytes;
-		if (now - since.asReadOnlyByteBuffer().getLong() < UNREADABLE_PERIOD.toMillis()) {
-			throw new IllegalStateException(
-					("Cannot read the session attribute '%s', because this instance cannot deserialize it. The log names the cause. "
-							+ "If no instance reads the attribute within %s minutes, it is treated as absent.")
-						.formatted(name, UNREADABLE_PERIOD.toMinutes()));
+	private IllegalStateException unreadable(String name) {
+		this.attributes.computeIfAbsent(UNREADABLE_SINCE + name, (key) -> new Attribute(key,
+				ByteString.copyFrom(ByteBuffer.allocate(Long.BYTES).putLong(0, this.clock.wallMillis()))));
+		return new IllegalStateException(
+				("Cannot read the session attribute '%s', because this instance cannot deserialize it. The log names the cause. "
+						+ "If no instance reads the attribute within %s minutes, the session ends.")
+					.formatted(name, UNREADABLE_PERIOD.toMinutes()));
+	}
+
+	/**
+	 * Returns whether the session has to end, because no instance has been able to read
+	 * one of its attributes for too long. Its user would otherwise be locked out. This
+	 * method can call the application's serializer.
+	 */
+	synchronized boolean isUnusable() {
+		for (Attribute marker : this.attributes.values()) {
+			if (marker.name.startsWith(UNREADABLE_SINCE) && this.clock.wallMillis()
+					- marker.bytes.asReadOnlyByteBuffer().getLong() >= UNREADABLE_PERIOD.toMillis()) {
+				Attribute attribute = this.attributes.get(marker.name.substring(UNREADABLE_SINCE.length()));
+				// The release that failed may have been rolled back.
+				if (attribute != null && attribute.get() == null) {
+					return true;
+				}
+			}
 		}
+		return false;
 	}
 
 	@Override

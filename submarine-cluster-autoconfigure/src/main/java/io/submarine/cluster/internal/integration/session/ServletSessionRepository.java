@@ -57,6 +57,10 @@ class ServletSessionRepository implements ClusterSessionRepository {
 		ClusterSession session = await(() -> this.store.find(id)).flatMap(this.store::open)
 			.map(this::adopt)
 			.orElse(null);
+		if (session != null && session.isUnusable()) {
+			await(() -> this.store.delete(id));
+			session = null;
+		}
 		if (request != null) {
 			request.remember(session);
 		}

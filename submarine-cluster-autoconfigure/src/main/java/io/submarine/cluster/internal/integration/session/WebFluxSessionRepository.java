@@ -40,6 +40,8 @@ class WebFluxSessionRepository implements ReactiveClusterSessionRepository {
 	public Mono<Session> findById(@Nullable String id) {
 		return currentRequest().flatMap((request) -> call(() -> this.store.find(id))
 			.flatMap((found) -> Mono.justOrEmpty(found.flatMap(this.store::open)))
+			.flatMap((session) -> session.isUnusable()
+					? call(() -> this.store.delete(id)).then(Mono.<ClusterSession>empty()) : Mono.just(session))
 			.doOnNext(request::remember));
 	}
 

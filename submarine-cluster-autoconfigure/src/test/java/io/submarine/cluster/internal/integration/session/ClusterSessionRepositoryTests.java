@@ -36,6 +36,8 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.extension.RegisterExtension;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 import org.springframework.boot.test.system.CapturedOutput;
 import org.springframework.boot.test.system.OutputCaptureExtension;
@@ -337,7 +339,7 @@ class ClusterSessionRepositoryTests {
 	}
 
 	@Test
-	void attributeThatFailsToDeserializeReadsAsNullButStaysStored(CapturedOutput output) {
+	void attributeThatFailsToDeserializeThrowsButStaysStored(CapturedOutput output) {
 		Session saved = save("profile", new Unreadable());
 		SessionStore store = store(this.client, "shop");
 		Session session = new ServletSessionRepository(store).findById(saved.getId());
@@ -350,8 +352,23 @@ class ClusterSessionRepositoryTests {
 		session.setAttribute("other", 1);
 		this.second.save(session);
 		assertThat(load(saved).getAttributeNames()).containsOnly("profile", "other");
+	}
+
+	@ParameterizedTest
+	@ValueSource(booleans = { false, true })
+	void loginEndsOnceItsPendingSecondFactorHasBeenUnreadableForTenMinutes(boolean reactive) {
+		Session saved = save(PRINCIPAL, "alice");
+		saved.setAttribute("secondFactorPending", new Unreadable());
+		this.first.save(saved);
+		Session failing = load(saved);
+		assertThatIllegalStateException().isThrownBy(() -> failing.getAttribute("secondFactorPending"));
+		this.second.save(failing);
 		this.now = this.now.plus(Duration.ofMinutes(10));
-		assertThat(load(saved).<Object>getAttribute("profile")).isNull();
+		Session found = reactive
+				? new WebFluxSessionRepository(store(this.client, "shop")).findById(saved.getId()).block()
+				: load(saved);
+		assertThat(found).isNull();
+		assertThat(entries()).isEmpty();
 	}
 
 	@Test

@@ -14,6 +14,8 @@ import java.util.stream.Stream;
 import com.google.protobuf.ByteString;
 import io.submarine.cluster.internal.support.concurrent.Clock;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 import org.springframework.session.UuidSessionIdGenerator;
 
@@ -27,33 +29,48 @@ class ClusterSessionTests {
 	private final AttributeSerializer serializer = new AttributeSerializer(
 			new JavaFormat(getClass().getClassLoader(), null));
 
+	private final AttributeSerializer strict = new AttributeSerializer(
+			new JavaFormat(getClass().getClassLoader(), ObjectInputFilter.Config.createFilter("!*")));
+
 	private long now;
 
 	@Test
-	void unreadableAttributeFailsUntilNoInstanceHasReadItForTenMinutes() {
+	void unreadableAttributeAlwaysFailsAndMakesTheSessionUnusableAfterTenMinutes() {
 		ByteString unreadable = ByteString.copyFromUtf8("unreadable");
 		SessionRecord failed = failToRead(load(BEAN, unreadable));
 		assertThat(failed.attributes()).containsEntry(BEAN, unreadable);
 		assertThat(load(failed).getAttributeNames()).containsOnly(BEAN);
 		this.now += Duration.ofMinutes(10).toMillis() - 1;
-		failToRead(load(failed));
+		assertThat(load(failed).isUnusable()).isFalse();
+		assertThat(failToRead(load(failed))).isEqualTo(failed);
 		this.now++;
-		ClusterSession session = load(failed);
-		assertThat(session.<Object>getAttribute(BEAN)).isNull();
-		session.setAttribute(BEAN, "empty");
-		assertThat(session.changes().applyTo(failed).attributes())
-			.isEqualTo(Map.of(BEAN, this.serializer.serialize(BEAN, "empty")));
+		assertThat(load(failed).isUnusable()).isTrue();
+		failToRead(load(failed));
+	}
+
+	@ParameterizedTest
+	@ValueSource(strings = { SessionChanges.REVOKED, "org.springframework.samples.SecondFactor", "submarine.depth" })
+	void unreadableAttributeWhoseNameResemblesThoseOfSpringIsNotAbsent(String name) {
+		ClusterSession session = load(name, ByteString.copyFromUtf8("unreadable"));
+		assertThatIllegalStateException().isThrownBy(() -> session.getAttribute(name)).withMessageContaining(name);
+	}
+
+	@Test
+	void sessionSurvivesTheRollbackOfAReleaseThatCouldNotReadIt() {
+		SessionRecord stored = load(BEAN, this.serializer.serialize(BEAN, Duration.ofDays(1))).stored().record();
+		SessionRecord failed = failToRead(load(stored, this.strict));
+		this.now += Duration.ofMinutes(10).toMillis();
+		assertThat(load(failed, this.strict).isUnusable()).isTrue();
+		assertThat(load(failed).isUnusable()).isFalse();
 	}
 
 	@Test
 	void readOnAnotherReleaseKeepsAnUnreadableAttributeProtected() {
 		ClusterSession old = load(BEAN, this.serializer.serialize(BEAN, Duration.ofDays(1)));
-		AttributeSerializer strict = new AttributeSerializer(
-				new JavaFormat(getClass().getClassLoader(), ObjectInputFilter.Config.createFilter("!*")));
-		ClusterSession next = load(failToRead(load(old.stored().record(), strict)));
+		ClusterSession next = load(failToRead(load(old.stored().record(), this.strict)));
 		assertThat(next.<Duration>getAttribute(BEAN)).hasDays(1);
 		this.now += Duration.ofMinutes(10).toMillis();
-		failToRead(load(next.changes().applyTo(next.stored().record()), strict));
+		assertThat(load(next.changes().applyTo(next.stored().record()), this.strict).isUnusable()).isFalse();
 	}
 
 	@Test
