@@ -200,7 +200,7 @@ class ArchitectureTests {
 				// These open the members of other libraries.
 				"Components", "DirectApply", "Eviction", "LockedRefreshPostProcessor",
 				// These open the classes of the application or of this library.
-				"AwaitedMethod", "ListenerMethod", "MetadataTemplates", "StoredFields");
+				"AwaitedMethod", "KeyNames", "ListenerMethod", "MetadataTemplates", "StoredFields");
 		assertThat(callers(new ClassFileImporter().importClasses(OpensMembers.class), OPENS_MEMBER)).hasSize(3);
 		// A class in a foreign package could use that package's members directly.
 		assertThat(LIBRARY.stream().map((type) -> type.getName())).allMatch((name) -> name.startsWith(BASE + "."));

@@ -100,9 +100,12 @@ public @interface ClusterLocked {
 	/**
 	 * A SpEL expression that derives a key from the method arguments, as in
 	 * {@code @Cacheable}. Each key has a separate lock, named {@code <name>/<key>}. The
-	 * expression must evaluate to a non-null string, number, {@code UUID} or enum
-	 * constant. Other types are rejected because their string representation can differ
-	 * between instances.
+	 * expression must evaluate to a string, a number, a boolean, a {@code UUID}, an enum
+	 * constant, a date or time, or a record or list of those, as in
+	 * <code>{#shop, #day}</code>. Numbers are compared by value, and times with an offset
+	 * by their instant. The name of a record's lock contains the record's class name. A
+	 * key that is {@code null} or has another type is rejected, because its string
+	 * representation can differ between instances.
 	 * @return the expression, or an empty string to use the same lock for all calls
 	 */
 	String key() default "";

@@ -1,11 +1,9 @@
 package io.submarine.cluster.internal.integration.locking;
 
 import java.lang.reflect.Method;
-import java.math.BigDecimal;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
-import java.util.UUID;
 
 import org.jspecify.annotations.Nullable;
 
@@ -32,11 +30,6 @@ final class LockKey {
 	private static final ParameterNameDiscoverer NAMES = new DefaultParameterNameDiscoverer();
 
 	private static final Set<String> OF_THE_ROOT = Set.of("method", "methodName", "target", "targetClass", "args");
-
-	/**
-	 * Prevents an argument such as 1E999999999 from filling the heap with zeros.
-	 */
-	private static final int MAX_PLAIN_SCALE = 100;
 
 	private final Method method;
 
@@ -100,23 +93,11 @@ final class LockKey {
 		MethodBasedEvaluationContext context = new MethodBasedEvaluationContext(root, this.method, arguments, NAMES);
 		this.shared.applyDelegatesTo(context);
 		Object key = this.expression.getValue(context);
-		if (key instanceof Enum<?> constant) {
-			return constant.name();
+		if (key == null) {
+			throw new IllegalArgumentException(
+					"The key '%s' evaluated to null.".formatted(this.expression.getExpressionString()));
 		}
-		if ((key instanceof Double || key instanceof Float) && Double.isFinite(((Number) key).doubleValue())) {
-			key = new BigDecimal(key.toString());
-		}
-		if (key instanceof BigDecimal decimal && Math.abs((long) decimal.scale()) <= MAX_PLAIN_SCALE) {
-			// A database returns the ID 7 as 7.00 if its column has a scale.
-			return decimal.stripTrailingZeros().toPlainString();
-		}
-		if (key instanceof CharSequence || key instanceof Number || key instanceof UUID) {
-			return key.toString();
-		}
-		throw new IllegalArgumentException(
-				"The key '%s' evaluated to %s, but it must be a string, a number, a UUID or an enum constant."
-					.formatted(this.expression.getExpressionString(),
-							(key != null) ? "a " + key.getClass().getName() : null));
+		return KeyNames.of(key);
 	}
 
 	/**
