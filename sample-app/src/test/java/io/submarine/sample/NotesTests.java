@@ -5,6 +5,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.UUID;
 
+import io.submarine.cluster.metadata.ClusterMetadataOperations;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -46,6 +47,20 @@ class NotesTests {
 		assertThat(read.headers().firstValue("ETag")).hasValue(etag(note));
 		assertThat(json(this.server.get("/api/notes?consistency=LOCAL")).valueStream().map(NotesTests::id))
 			.contains(id(note));
+	}
+
+	@Test
+	void unreadableNoteIsListedBesideTheOthers() {
+		JsonNode note = create("one");
+		ClusterMetadataOperations metadata = this.server.context().getBean(ClusterMetadataOperations.class);
+		metadata.put("notes/heads/damaged", 7);
+		try {
+			assertThat(json(this.server.get("/api/notes")).valueStream().map(NotesTests::id)).contains(id(note),
+					"damaged");
+		}
+		finally {
+			metadata.delete("notes/heads/damaged");
+		}
 	}
 
 	@Test

@@ -6,6 +6,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.function.Predicate;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 import io.submarine.cluster.metadata.ClusterMetadataOperations;
 import io.submarine.cluster.metadata.MetadataEntry;
@@ -35,8 +36,14 @@ final class NoteRepository {
 		// One damaged note must not hide all the others.
 		MetadataList<NoteHead> heads = this.metadata.list(NoteKeys.HEADS, NoteHead.class,
 				ObjectUtils.addObjectToArray(options, ReadOptions.skipUnreadable()));
+		// It is still listed, because it would otherwise appear to have been deleted.
+		Stream<NoteSummary> damaged = heads.unreadable()
+			.keySet()
+			.stream()
+			.map(NoteKeys::lastSegment)
+			.map((id) -> new NoteSummary(id, "Unreadable note " + id, false, heads.revision()));
 		return new NoteList(heads.revision(),
-				heads.entries().stream().map(NoteRepository::summary).sorted(BY_NAME).toList());
+				Stream.concat(heads.entries().stream().map(NoteRepository::summary), damaged).sorted(BY_NAME).toList());
 	}
 
 	List<MetadataEntry<NoteHead>> heads(Predicate<NoteHead> which) {
