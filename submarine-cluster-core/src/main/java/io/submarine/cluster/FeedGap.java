@@ -6,9 +6,10 @@ package io.submarine.cluster;
  * <p>
  * With the cause {@link Cause#NOT_RETAINED}, the missed changes are exactly those whose
  * revisions lie in the range. In database mode, revisions are not consecutive, so the
- * size of the range is not the number of missed changes. With the other causes, the
- * missed changes are unknown, and the gap ranges from revision 1 to the current revision,
- * which is 0 if nothing has been written yet.
+ * size of the range is not the number of missed changes. With
+ * {@link Cause#EVENT_SKIPPED}, the range is the revision of the event. With the other
+ * causes, the missed changes are unknown, and the gap ranges from revision 1 to the
+ * current revision, which is 0 if nothing has been written yet.
  *
  * @param fromRevision the first revision of the gap
  * @param toRevision the last revision of the gap
@@ -37,6 +38,8 @@ public record FeedGap(long fromRevision, long toRevision, Cause cause) {
 					+ "change feed after a restore, a recovery or a bootstrap";
 			case POSITION_LOST -> "any changes since its last shutdown, because its saved position could not be read";
 			case EVENTS_LOST -> "any events that an instance could not publish after their transactions had committed";
+			case EVENT_SKIPPED ->
+				"the event at revision %s, which it could not deserialize or handle".formatted(this.toRevision);
 		};
 	}
 
@@ -68,7 +71,13 @@ public record FeedGap(long fromRevision, long toRevision, Cause cause) {
 		 * instance that publishes such events without the outbox has crashed or lost its
 		 * connection. Only readers of events receive this cause.
 		 */
-		EVENTS_LOST
+		EVENTS_LOST,
+
+		/**
+		 * The reader could not deserialize an event, or the last attempt of a listener
+		 * method to handle the event has failed. Only that reader receives the gap.
+		 */
+		EVENT_SKIPPED
 
 	}
 

@@ -17,8 +17,8 @@ import java.lang.annotation.Target;
  * {@code ClusterEvent<?>} parameter receives events of all registered types, and a
  * {@code ClusterEvent<byte[]>} parameter receives events of any type as raw JSON. A
  * method whose only parameter is a {@link io.submarine.cluster.FeedGap} is called when
- * another listener method of the same bean has missed events that the cluster no longer
- * retains.
+ * another listener method of the same bean has missed events, for example because the
+ * cluster no longer retains them, or because it could not deserialize or handle one.
  * <p>
  * Each listener method runs on a dedicated thread and may block. The thread is virtual if
  * {@code spring.threads.virtual.enabled} is set. A listener receives one event at a time,

@@ -399,9 +399,13 @@ public interface ClusterMetadataOperations {
 	 * Watches all keys that start with a prefix. To watch a single key, use
 	 * {@link #watchKey(String, Class, WatchListener, WatchOptions...) watchKey}. By
 	 * default, the listener first receives every existing entry and then every subsequent
-	 * change, which allows it to maintain an up-to-date local copy. If a value cannot be
-	 * deserialized to the requested type, the entry is reported as absent and
-	 * {@link MetadataChange#unreadable()} contains the cause.
+	 * change, which allows it to maintain an up-to-date local copy.
+	 * <p>
+	 * If an existing entry cannot be deserialized to the requested type, this method
+	 * closes the watch and throws a {@link io.submarine.cluster.ReadFailedException}, or
+	 * the startup of the application fails. If a later value cannot be deserialized,
+	 * {@link MetadataChange#value()} throws that exception, and the cluster's health is
+	 * {@code OUT_OF_SERVICE} until the entry is readable or deleted.
 	 * <p>
 	 * The existing entries are delivered on the calling thread, and this method returns
 	 * after the listener has processed all of them. If you call this method before the

@@ -14,25 +14,28 @@ import tools.jackson.databind.json.JsonMapper;
  * This class is thread-safe.
  * <p>
  * To prevent silent data loss, the serializer deserializes each value again before it is
- * stored and compares the result with the original, field by field. If they differ, the
- * value is rejected. This happens, for example, if a field has no getter, or if a field
- * holds a subclass of its declared type and {@code @JsonTypeInfo} is missing. It also
- * happens if an untyped field or element holds a set, an array or a small {@code Long},
- * which would be read as a list or an {@code Integer}, and if JSON cannot represent a
- * part of the value, such as the comparator of a sorted collection, the flags of a
- * {@code Pattern} or the time zone of a {@code Calendar}. Fields that are
- * {@code transient} or annotated with {@code @JsonIgnore} are excluded from the
- * comparison. With the default mapper, the serializer omits the deserialization if it has
- * proved that the result would be the same. It can prove that for records and beans that
- * have no Jackson annotations, and whose constructors, getters and setters only access
- * their fields.
+ * stored and compares the result with the original, field by field. If information would
+ * be lost, the value is rejected. This happens, for example, if a field has no getter, or
+ * if a field holds a subclass of its declared type and {@code @JsonTypeInfo} is missing.
+ * It also happens if JSON cannot represent a part of the value, such as the comparator of
+ * a sorted collection, the flags of a {@code Pattern} or the time zone of a
+ * {@code Calendar}. Numbers and dates are compared by value, and collections by their
+ * elements. Where the declared type is {@code Object}, a small {@code Long} is therefore
+ * accepted and read as an {@code Integer}, a set or an array as a {@code List}, and a
+ * time, a {@code UUID} or an enum constant as a {@code String}. A {@code Timestamp} keeps
+ * its nanoseconds. Fields that are {@code transient} or annotated with
+ * {@code @JsonIgnore} or {@code @Transient} are excluded from the comparison. With the
+ * default mapper, the serializer omits the deserialization if it has proved that the
+ * result would be the same. It can prove that for records and beans that have no Jackson
+ * annotations, and whose constructors, getters and setters only access their fields.
  * <p>
  * Serialization stops at 4 MiB with a {@link NotAppliedException}, because the cluster
  * accepts no larger value or message. Deserialization fails if the requested class has
  * none of the properties of a JSON object, or if it would change a part of the value, as
  * when "007" is read as a number, a number as a time, a date and time as a date, or a
  * list with duplicates as a set. An untyped decimal number is read as a {@code Double},
- * or as a {@code BigDecimal} if a {@code Double} would change its digits.
+ * or as a {@code BigDecimal} if a {@code Double} would change its digits. The exception
+ * of a failed deserialization never quotes the value.
  */
 public final class JsonMetadataSerializer implements MetadataSerializer {
 

@@ -8,14 +8,13 @@ import org.jspecify.annotations.Nullable;
 /**
  * A change to an entry, as delivered to a {@link WatchListener}.
  * <p>
- * A missing {@code entry} does not always mean that the key was deleted. The entry is
- * also {@code null} if the new value cannot be deserialized. A listener that maintains a
- * local copy should remove the old value in both cases. A listener that takes other
- * actions on deletion must check {@code kind} first.
+ * If the new value cannot be deserialized, {@link #value()} and {@link #entry()} throw a
+ * {@link ReadFailedException}, so that the change cannot be mistaken for a deletion. To
+ * handle such a change yourself, check {@link #unreadable()} first.
  *
  * @param key the key of the entry
- * @param entry the entry after the change, or {@code null} if the entry was deleted, has
- * expired, or cannot be deserialized
+ * @param entry the entry after the change, or {@code null} if the entry was deleted or
+ * has expired
  * @param revision the revision that uniquely identifies the change. As an exception, if a
  * watch has missed changes and reloads the entries, all deletions that it detects carry
  * the revision of that reload
@@ -37,12 +36,26 @@ public record MetadataChange<T>(String key, @Nullable MetadataEntry<T> entry, lo
 	}
 
 	/**
+	 * Returns the entry after the change.
+	 * @return the entry, or {@code null} if it was deleted or has expired
+	 * @throws ReadFailedException if the value cannot be deserialized
+	 */
+	@Override
+	public @Nullable MetadataEntry<T> entry() {
+		if (this.unreadable != null) {
+			throw this.unreadable;
+		}
+		return this.entry;
+	}
+
+	/**
 	 * Returns the value of the entry after the change.
-	 * @return the new value, or an empty {@code Optional} if the entry was deleted, has
-	 * expired, or cannot be deserialized
+	 * @return the new value, or an empty {@code Optional} if the entry was deleted or has
+	 * expired
+	 * @throws ReadFailedException if the value cannot be deserialized
 	 */
 	public Optional<T> value() {
-		return Optional.ofNullable(this.entry).map(MetadataEntry::value);
+		return Optional.ofNullable(entry()).map(MetadataEntry::value);
 	}
 
 	/**

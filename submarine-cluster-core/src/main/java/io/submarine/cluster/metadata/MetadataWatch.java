@@ -14,6 +14,7 @@ import java.util.function.Consumer;
 import io.submarine.cluster.FeedGap;
 import io.submarine.cluster.ReadFailedException;
 import io.submarine.cluster.internal.client.ReplyReader;
+import io.submarine.cluster.internal.client.StaleEntries;
 import io.submarine.cluster.internal.client.feed.FeedCursor;
 import io.submarine.cluster.internal.client.feed.FeedFilter;
 import io.submarine.cluster.internal.client.feed.FeedWatch;
@@ -60,6 +61,11 @@ final class MetadataWatch<T> extends FeedWatch implements Watch {
 	 */
 	private final @Nullable Map<String, Long> present;
 
+	private final StaleEntries stale;
+
+	/** The first failure to deserialize an entry that was loaded. */
+	private volatile @Nullable ReadFailedException loadFailure;
+
 	private MetadataWatch(MetadataCalls metadataCalls, String keyOrPrefix, boolean singleKey,
 			ParameterizedTypeReference<T> type, WatchListener<MetadataChange<T>> listener, WatchOptions options) {
 		super(metadataCalls.client, "watch '" + keyOrPrefix + "'",
@@ -72,6 +78,7 @@ final class MetadataWatch<T> extends FeedWatch implements Watch {
 		this.type = type;
 		this.listener = listener;
 		this.present = options.beginsWithPresent() ? new HashMap<>() : null;
+		this.stale = metadataCalls.client.staleEntries();
 	}
 
 	static <T> MetadataWatch<T> ofPrefix(MetadataCalls metadataCalls, String prefix, ParameterizedTypeReference<T> type,
@@ -105,6 +112,16 @@ final class MetadataWatch<T> extends FeedWatch implements Watch {
 			.thenApply((found) -> () -> reportDifferences(known, found));
 	}
 
+	/** An application must not begin with an incomplete copy of the entries. */
+	@Override
+	protected void checkOpened() {
+		ReadFailedException failure = this.loadFailure;
+		if (failure != null) {
+			throw new ReadFailedException("%s failed. %s".formatted(this.what, failure.getMessage()),
+					failure.getCause());
+		}
+	}
+
 	/**
 	 * Resets the tracked revisions after the cluster's data was replaced, so that every
 	 * entry of the new history is reported. The keys are retained so that keys that are
@@ -132,7 +149,11 @@ final class MetadataWatch<T> extends FeedWatch implements Watch {
 			deleted.remove(entry.getKey());
 			Long before = known.put(entry.getKey(), entry.getModRevision());
 			if (before == null || before < entry.getModRevision()) {
-				addChange(changes, entry);
+				MetadataChange<T> change = written(entry);
+				changes.add(change);
+				if (this.loadFailure == null) {
+					this.loadFailure = change.unreadable();
+				}
 			}
 		});
 		for (String key : deleted) {
@@ -154,7 +175,7 @@ final class MetadataWatch<T> extends FeedWatch implements Watch {
 				if (this.present != null) {
 					this.present.put(key, item.getRevision());
 				}
-				addChange(changes, item.getPut());
+				changes.add(written(item.getPut()));
 			}
 			else if (item.hasDeletion() && isWatched(key)) {
 				if (this.present != null) {
@@ -171,6 +192,7 @@ final class MetadataWatch<T> extends FeedWatch implements Watch {
 	}
 
 	private MetadataChange<T> removal(String key, long revision, Kind kind) {
+		this.stale.remove(this, key);
 		return new MetadataChange<>(key, null, revision, kind, null);
 	}
 
@@ -185,18 +207,24 @@ final class MetadataWatch<T> extends FeedWatch implements Watch {
 	}
 
 	/**
-	 * Adds the change for a written entry to the list. If the value cannot be
-	 * deserialized, the change is marked as unreadable and the listener's error handler
-	 * is called, so that the remaining changes are still delivered.
+	 * Returns the change for a written entry. If the value cannot be deserialized, the
+	 * listener's error handler is called, and the change throws when it is asked for the
+	 * value.
 	 */
-	private void addChange(List<MetadataChange<T>> changes, Entry entry) {
+	private MetadataChange<T> written(Entry entry) {
 		try {
-			changes.add(new MetadataChange<>(entry.getKey(), this.metadataCalls.codec.entry(entry, this.type),
-					entry.getModRevision()));
+			MetadataEntry<T> read = this.metadataCalls.codec.entry(entry, this.type);
+			this.stale.remove(this, entry.getKey());
+			return new MetadataChange<>(entry.getKey(), read, entry.getModRevision());
 		}
 		catch (ReadFailedException ex) {
-			changes.add(new MetadataChange<>(entry.getKey(), null, entry.getModRevision(), Kind.PUT, ex));
+			this.stale.add(this, entry.getKey());
+			if (isClosed()) {
+				// Another thread has closed the watch, and may have removed its keys.
+				this.stale.removeAll(this);
+			}
 			report(ex);
+			return new MetadataChange<>(entry.getKey(), null, entry.getModRevision(), Kind.PUT, ex);
 		}
 	}
 
@@ -233,6 +261,8 @@ final class MetadataWatch<T> extends FeedWatch implements Watch {
 	@Override
 	public void onGap(FeedGap gap) {
 		if (this.present == null) {
+			// The listener reloads its copy, and the watch may have missed a repair.
+			this.stale.removeAll(this);
 			this.listener.onGap(gap);
 		}
 		else {

@@ -5,7 +5,6 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
-import java.util.Objects;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.stream.LongStream;
@@ -19,6 +18,7 @@ import io.submarine.cluster.internal.protocol.Entry;
 import io.submarine.cluster.internal.protocol.ExpiryTime;
 import io.submarine.cluster.internal.protocol.QueryReply;
 import io.submarine.cluster.internal.protocol.RequestLimits;
+import io.submarine.cluster.internal.support.json.UnreadableValueException;
 import org.jspecify.annotations.Nullable;
 
 import org.springframework.core.ParameterizedTypeReference;
@@ -113,8 +113,7 @@ final class ValueCodec {
 			return UnsafeByteOperations.unsafeWrap(this.standard.equals(this.serializer)
 					? this.standard.json.keepUnknown(stored.toByteArray(), changed.toByteArray(), type)
 					: this.standard.json.keepUnknown(stored.toByteArray(), changed.toByteArray(),
-							(bytes) -> this.serializer
-								.serialize(Objects.requireNonNull(this.serializer.deserialize(bytes, type)), type)));
+							(bytes) -> this.serializer.serialize(deserialize(bytes, type), type)));
 		}
 		catch (RuntimeException ex) {
 			throw new NotAppliedException(Reason.INVALID_REQUEST,
@@ -129,17 +128,19 @@ final class ValueCodec {
 		byte[] bytes = stored.toByteArray();
 		Type type = reference.getType();
 		try {
-			Object value = (type == byte[].class) ? bytes : this.serializer.deserialize(bytes, type);
-			if (value == null) {
-				throw new IllegalArgumentException("The deserialized value is null");
-			}
-			Class<?> raw = (type instanceof Class<?> plain) ? plain : ResolvableType.forType(type).toClass();
-			return (T) ClassUtils.resolvePrimitiveIfNecessary(raw).cast(value);
+			return (T) ((type == byte[].class) ? bytes : deserialize(bytes, type));
 		}
-		catch (RuntimeException ex) {
+		catch (UnreadableValueException ex) {
 			throw new ReadFailedException("The value of key '%s' (%s bytes) cannot be deserialized to %s. Cause: %s"
 				.formatted(key, bytes.length, type.getTypeName(), ex.getMessage()), ex);
 		}
+	}
+
+	private Object deserialize(byte[] bytes, Type type) {
+		return UnreadableValueException.guard(() -> {
+			Class<?> raw = (type instanceof Class<?> plain) ? plain : ResolvableType.forType(type).toClass();
+			return ClassUtils.resolvePrimitiveIfNecessary(raw).cast(this.serializer.deserialize(bytes, type));
+		});
 	}
 
 	<T> MetadataEntry<T> entry(Entry entry, ParameterizedTypeReference<T> type) {

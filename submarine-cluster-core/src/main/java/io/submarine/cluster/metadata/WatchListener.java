@@ -40,14 +40,20 @@ public interface WatchListener<E> {
 	 * @param items the changes or events, never empty
 	 */
 	default void onBatch(List<E> items) {
-		items.forEach((item) -> Callbacks.guard(() -> onNext(item), this::report));
+		items.forEach((item) -> Callbacks.guard(() -> onNext(item), (error) -> {
+			// The watch has already reported a value that cannot be deserialized.
+			if (!(item instanceof MetadataChange<?> change && error.equals(change.unreadable()))) {
+				report(error);
+			}
+		}));
 	}
 
 	/**
 	 * Called when the watch has missed changes, before any change that follows the gap is
 	 * delivered. A gap occurs if the watch was disconnected for so long that the cluster
-	 * no longer retains the missed changes, or if the cluster's data was replaced. The
-	 * default implementation logs a warning.
+	 * no longer retains the missed changes, or if the cluster's data was replaced. A
+	 * subscriber to events also has a gap if an event cannot be deserialized. The default
+	 * implementation logs a warning.
 	 * <p>
 	 * This method is called only for watches opened with {@link WatchOptions#fromNow()}
 	 * or {@link WatchOptions#after}. A watch that started with the existing entries

@@ -29,6 +29,8 @@ import io.submarine.cluster.internal.client.StateMachineClient;
 import io.submarine.cluster.internal.store.MetadataTemplates;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
+import tools.jackson.databind.DeserializationFeature;
+import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.PropertyNamingStrategies;
 import tools.jackson.databind.json.JsonMapper;
 
@@ -158,27 +160,23 @@ class ChangedClassTests {
 	}
 
 	@Test
-	void generatedUntypedValueIsRejectedOrSurvivesAnUpdateOfAnotherProperty() {
-		int accepted = 0;
+	void generatedUntypedValueKeepsItsDigitsInAnUpdateOfAnotherProperty() {
 		for (int seed = 1; seed <= 300; seed++) {
 			Map<String, Object> value = new LinkedHashMap<>(
 					Map.of("name", "x", "count", 1, "other", untyped(new Random(seed), 2)));
-			try {
-				this.metadata.put("map", value);
-			}
-			catch (NotAppliedException ex) {
-				assertThat(ex).as("seed %s", seed).hasMessageContaining("would be deserialized as");
-				continue;
-			}
-			accepted++;
+			this.metadata.put("map", value);
 			value.put("count", 2);
 			this.metadata.update("map", UNTYPED, (stored) -> {
 				stored.put("count", 2);
 				return stored;
 			});
-			assertThat(this.metadata.get("map", UNTYPED)).as("seed %s", seed).contains(value);
+			assertThat(exactTree(this.metadata.get("map", byte[].class).orElseThrow())).as("seed %s", seed)
+				.isEqualTo(exactTree(JsonMapper.shared().writeValueAsBytes(value)));
 		}
-		assertThat(accepted).isBetween(100, 280);
+	}
+
+	private static JsonNode exactTree(byte[] json) {
+		return JsonMapper.shared().reader(DeserializationFeature.USE_BIG_DECIMAL_FOR_FLOATS).readTree(json);
 	}
 
 	private static Object untyped(Random random, int depth) {

@@ -36,12 +36,12 @@ import com.fasterxml.jackson.annotation.JsonFormat.Shape;
 import com.fasterxml.jackson.annotation.JsonIdentityInfo;
 import com.fasterxml.jackson.annotation.JsonTypeInfo;
 import com.fasterxml.jackson.annotation.ObjectIdGenerators;
+import io.submarine.cluster.internal.support.json.UnreadableValueException;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 import tools.jackson.core.JacksonException;
 import tools.jackson.databind.cfg.DateTimeFeature;
-import tools.jackson.databind.exc.MismatchedInputException;
 import tools.jackson.databind.ext.javatime.deser.LocalDateDeserializer;
 import tools.jackson.databind.ext.javatime.ser.LocalDateSerializer;
 import tools.jackson.databind.json.JsonMapper;
@@ -67,10 +67,8 @@ class ChangedValuesTests {
 		assertRejected(PriorityQueue.class, new PriorityQueue<String>(Comparator.reverseOrder()), "comparator");
 		assertRejected(Pattern.class, Pattern.compile("a", Pattern.CASE_INSENSITIVE), "flags");
 		assertRejected(Calendar.class, Calendar.getInstance(TimeZone.getTimeZone("Asia/Tokyo")), "time zone");
-		assertRejected(Object.class, Set.of("a"), "read as a List");
-		assertRejected(Object.class, new String[] { "a" }, "read as a List");
+		assertRejected(Object.class, Pattern.compile("a", Pattern.CASE_INSENSITIVE), "flags");
 		assertRejected(Exception.class, new IllegalStateException("a"), "IllegalStateException");
-		assertRejected(Date.class, new Timestamp(1000), "Timestamp");
 	}
 
 	private void assertRejected(Class<?> declared, Object value, String reason) {
@@ -141,7 +139,7 @@ class ChangedValuesTests {
 			"{'date':1767225600000}", "{'names':['a','a']}", "{'inner':{'names':['a','b','a']}}",
 			"{'inner':{'names':['a','a'],'type':'fields'}}" })
 	void fieldIsNotReadIfItWouldChange(String json) {
-		assertThatExceptionOfType(MismatchedInputException.class)
+		assertThatExceptionOfType(UnreadableValueException.class)
 			.isThrownBy(() -> read(json.replace('\'', '"'), Fields.class));
 	}
 
@@ -197,8 +195,8 @@ class ChangedValuesTests {
 
 	@Test
 	void valueThatIsTooLargeIsRejectedBeforeItIsVerified() {
-		// The verification would report the array.
-		Object value = Collections.nCopies(100_000, new Untyped(new String[] { "0123456789" }));
+		// The verification would report the record.
+		Object value = Collections.nCopies(100_000, new Untyped(new Box<>("0123456789")));
 		assertThatExceptionOfType(NotAppliedException.class)
 			.isThrownBy(() -> new ValueCodec(this.serializer).write("put", value))
 			.withMessageContaining("too large");

@@ -12,7 +12,8 @@ class ForgedJsonTests {
 
 	@Test
 	void valueCannotChooseAnArbitraryClass() {
-		assertRejected("{\"content\":{\"@class\":\"java.util.HashMap\"}}", Envelope.class, "PolymorphicTypeValidator");
+		assertRejected("{\"content\":{\"@class\":\"java.util.HashMap\"}}", Envelope.class,
+				"@JsonTypeInfo with type names");
 	}
 
 	@Test

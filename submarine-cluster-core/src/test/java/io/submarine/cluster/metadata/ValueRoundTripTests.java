@@ -4,7 +4,6 @@ import java.math.BigDecimal;
 import java.net.URI;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
-import java.sql.Timestamp;
 import java.time.DayOfWeek;
 import java.time.Duration;
 import java.time.Instant;
@@ -21,7 +20,6 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.UUID;
-import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.stream.Stream;
 
@@ -88,18 +86,12 @@ class ValueRoundTripTests {
 				arguments(List.of(new Hidden(), hidden), "'[1].offset'"),
 				arguments(Map.of("a", new Box<>(hidden)), "'[*].content.offset'"),
 				arguments(new Anything(new Item("a")), "would be deserialized as a java.util.LinkedHashMap"),
-				arguments(new Anything(Instant.EPOCH), "would be deserialized as a java.lang.String"),
-				arguments(new Anything(7L), "would be deserialized as a java.lang.Integer"),
 				arguments(new Kennel(new Dog()), "@JsonTypeInfo"),
 				arguments(List.of(new Circle(1)), "only if it is a field of a class"),
 				arguments(Map.of(new Item("a"), 1), "has a map key of type"),
 				arguments(List.of(new Pet(), new Dog()), "cannot be deserialized to a single type"),
 				arguments(new Page(), "declares additional fields"),
-				arguments(new Anything(new BigDecimal("0.5")), "java.lang.Double"),
-				arguments(Map.of("name", "a", "at", Instant.EPOCH), "would be deserialized as a java.lang.String"),
-				arguments(List.of(List.of(7L), List.of("a")), "would be deserialized as a java.lang.Integer"),
 				arguments(new Crowd(Set.of(new Pet(), new Dog())), "@JsonTypeInfo"),
-				arguments(Timestamp.from(Instant.ofEpochSecond(1, 1)), "only milliseconds"),
 				arguments(new NoCreator(1, 2), "could not be deserialized"));
 	}
 
@@ -180,17 +172,6 @@ class ValueRoundTripTests {
 				this.metadata.update("a", String.class, (value) -> value, WriteOptions.expireAfter(Duration.ofHours(1)))
 					.version())
 			.isEqualTo(2);
-	}
-
-	@Test
-	void watchDeliversAChangeWithoutAValueWhenTheEntryBecomesUnreadable() {
-		Map<String, Object> copy = new ConcurrentHashMap<>();
-		this.metadata.put("a/1", 1);
-		this.metadata.watch("a/", Integer.class, (change) -> copy.put(change.key(),
-				change.value().<Object>map((value) -> value).orElseGet(() -> change.unreadable())));
-		await().until(() -> copy.equals(Map.of("a/1", 1)));
-		this.metadata.put("a/1", "one");
-		await().until(() -> copy.get("a/1") instanceof ReadFailedException);
 	}
 
 	@Test

@@ -387,7 +387,10 @@ class WatchTests {
 		try (Watch watch = this.metadata.watch("a", Integer.class, recorder, WatchOptions.after(0))) {
 			await().until(() -> watch.revision() == 3);
 		}
-		assertThat(recorder.values()).containsExactly(1, 3);
+		assertThat(recorder.changes()).filteredOn((change) -> change.unreadable() == null)
+			.extracting((change) -> change.value().orElseThrow())
+			.containsExactly(1, 3);
+		assertThatExceptionOfType(ReadFailedException.class).isThrownBy(recorder.changes().get(1)::entry);
 		assertThat(recorder.errors).singleElement()
 			.isInstanceOfSatisfying(ReadFailedException.class, (ex) -> assertThat(ex).hasMessageContaining("'a'"));
 	}

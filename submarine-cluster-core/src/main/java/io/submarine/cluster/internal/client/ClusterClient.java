@@ -343,6 +343,12 @@ public interface ClusterClient extends AutoCloseable {
 	AtomicInteger openWatches();
 
 	/**
+	 * Returns the entries that open watches cannot deserialize.
+	 * @return the registry, which the watches update
+	 */
+	StaleEntries staleEntries();
+
+	/**
 	 * Returns the executor for short internal tasks of the library.
 	 * @return an executor that must not be used to run application code
 	 */

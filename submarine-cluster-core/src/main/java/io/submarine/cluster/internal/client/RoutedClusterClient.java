@@ -87,6 +87,8 @@ public final class RoutedClusterClient implements ClusterClient {
 
 	private final AtomicInteger openWatches = new AtomicInteger();
 
+	private final StaleEntries staleEntries = new StaleEntries();
+
 	private final Pool ownTasks;
 
 	private final ClusterViews views;
@@ -466,6 +468,11 @@ public final class RoutedClusterClient implements ClusterClient {
 	@Override
 	public AtomicInteger openWatches() {
 		return this.openWatches;
+	}
+
+	@Override
+	public StaleEntries staleEntries() {
+		return this.staleEntries;
 	}
 
 	@Override

@@ -19,7 +19,6 @@ import io.submarine.cluster.internal.support.json.CheckedJson;
 import org.jspecify.annotations.Nullable;
 import tools.jackson.databind.DeserializationFeature;
 import tools.jackson.databind.json.JsonMapper;
-import tools.jackson.databind.jsontype.BasicPolymorphicTypeValidator;
 
 import org.springframework.core.annotation.MergedAnnotation;
 import org.springframework.core.annotation.MergedAnnotations;
@@ -27,8 +26,9 @@ import org.springframework.core.annotation.MergedAnnotations.SearchStrategy;
 
 /**
  * Serializes events to JSON and deserializes them. The class to instantiate is determined
- * only by the event's registered type name. Class names in the JSON are never used, so a
- * sender cannot cause arbitrary classes to be instantiated. Thread-safe.
+ * only by the event's registered type name. Within the payload, only declared subtypes
+ * are allowed, so a sender cannot cause arbitrary classes to be instantiated.
+ * Thread-safe.
  */
 final class ClusterEventCodec {
 
@@ -59,9 +59,7 @@ final class ClusterEventCodec {
 		this.json = new CheckedJson(mapper,
 				(builder) -> builder.disable(DeserializationFeature.FAIL_ON_UNKNOWN_PROPERTIES)
 					.deactivateDefaultTyping()
-					// This validator rejects all classes, even if a payload type
-					// uses class names as JSON type IDs.
-					.polymorphicTypeValidator(BasicPolymorphicTypeValidator.builder().build()));
+					.polymorphicTypeValidator(new DeclaredSubtypes()));
 	}
 
 	/**

@@ -24,9 +24,9 @@ import org.springframework.util.backoff.BackOffExecution;
 
 /**
  * Delivers events to one listener, one event at a time. Filters the events, retries
- * failed calls, and publishes a dead letter after the last failed attempt. Everything
- * that the listener throws is caught, so a failure never terminates the listener's
- * thread. Not thread-safe.
+ * failed calls, and reports a gap and publishes a dead letter after the last failed
+ * attempt. Everything that the listener throws is caught, so a failure never terminates
+ * the listener's thread. Not thread-safe.
  */
 final class EventDelivery {
 
@@ -69,10 +69,19 @@ final class EventDelivery {
 	 * the event has been handled or given up on.
 	 */
 	boolean deliver(EventPublished event, StopSignal stop) {
+		return !isWanted(event)
+				|| attempt(event, () -> handle(event), stop, (attempts, error) -> giveUp(event, attempts, error, stop));
+	}
+
+	/**
+	 * Reports the gap first, because the listener's state is stale from now on, and the
+	 * dead letter may have to wait for a quorum.
+	 */
+	private boolean giveUp(EventPublished event, int attempts, Throwable error, StopSignal stop) {
 		// Publish the dead letter in the scope of the last call's observation, so that
 		// it is part of the original event's trace.
-		return !isWanted(event) || attempt(event, () -> handle(event), stop, (attempts, error) -> this.lastCall
-			.scoped(() -> this.deadLetters.publish(event, attempts, error, stop)));
+		return deliver(new FeedGap(event.revision(), event.revision(), FeedGap.Cause.EVENT_SKIPPED), stop)
+				&& this.lastCall.scoped(() -> this.deadLetters.publish(event, attempts, error, stop));
 	}
 
 	/**

@@ -66,6 +66,9 @@ final class EventWatch<T> extends FeedWatch implements Watch {
 				}
 				catch (UnreadableEventException ex) {
 					unreadable.add(new ReadFailedException(String.valueOf(ex.getMessage()), ex.getCause()));
+					if (gap == null) {
+						gap = new FeedGap(item.getRevision(), item.getRevision(), FeedGap.Cause.EVENT_SKIPPED);
+					}
 				}
 			}
 		}

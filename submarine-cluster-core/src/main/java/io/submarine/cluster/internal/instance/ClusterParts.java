@@ -4,6 +4,7 @@ import java.util.Optional;
 import java.util.function.Supplier;
 
 import io.submarine.cluster.Cluster;
+import io.submarine.cluster.internal.client.StaleEntries;
 import io.submarine.cluster.internal.event.ClusterEventTemplate;
 import io.submarine.cluster.internal.lock.TicketLocks;
 import io.submarine.cluster.internal.member.FeedClusterMembers;
@@ -39,7 +40,8 @@ public record ClusterParts(Cluster cluster, @Nullable MonitoredServer server, @N
 						instance.mode.databaseView(), instance.client::retryQueue,
 						new Services(instance.name(), instance.client.displayName(), instance.application.name(),
 								instance.members(), instance.locks(), instance.engine(), instance.jobs(),
-								instance.tasks(), instance.events(), instance.topics(), instance.transientEntries()));
+								instance.tasks(), instance.events(), instance.topics(), instance.transientEntries(),
+								instance.client.staleEntries()));
 			}
 		}
 		return new ClusterParts(cluster, null, null, null, () -> RetryQueueView.EMPTY, null);
@@ -58,7 +60,7 @@ public record ClusterParts(Cluster cluster, @Nullable MonitoredServer server, @N
 	 */
 	public record Services(String clusterName, String displayName, String applicationName, FeedClusterMembers members,
 			TicketLocks locks, TaskEngine engine, JobTemplate jobs, TaskTemplate tasks, ClusterEventTemplate events,
-			Topics topics, TransientEntries transientEntries) {
+			Topics topics, TransientEntries transientEntries, StaleEntries staleEntries) {
 	}
 
 }

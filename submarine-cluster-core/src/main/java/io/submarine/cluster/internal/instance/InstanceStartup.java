@@ -3,7 +3,10 @@ package io.submarine.cluster.internal.instance;
 import java.time.Duration;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Future;
 
+import io.submarine.cluster.ClusterStartException;
+import io.submarine.cluster.ReadFailedException;
 import org.slf4j.Logger;
 
 import io.submarine.cluster.ClusterStatus;
@@ -58,6 +61,17 @@ final class InstanceStartup {
 		Map<String, CompletableFuture<?>> watches = this.client.startAndOpen();
 		this.quorumWait.await(this.client, newWaitLog());
 		awaitWatches(watches);
+		watches.values().forEach(InstanceStartup::checkOpened);
+	}
+
+	private static void checkOpened(CompletableFuture<?> watch) {
+		if (watch.state() == Future.State.FAILED && watch.exceptionNow() instanceof ReadFailedException unreadable) {
+			throw new ClusterStartException(
+					"The application would start with an incomplete copy of its data, because "
+							+ unreadable.getMessage(),
+					"Change the watched class so that it can read the entry, or correct or delete the entry.",
+					unreadable);
+		}
 	}
 
 	private WaitLog newWaitLog() {

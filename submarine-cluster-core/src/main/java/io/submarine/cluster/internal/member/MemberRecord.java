@@ -114,7 +114,7 @@ public record MemberRecord(String key, ByteString json, @Nullable String lockKey
 			logger.warn("The value of '{}' is not a JSON object and is treated as an empty object", key);
 		}
 		catch (RuntimeException ex) {
-			logger.warn("The value of '{}' is not valid JSON and is treated as an empty object", key, ex);
+			logger.warn("The value of '{}' is not valid JSON and is treated as an empty object", key);
 		}
 		return JsonMapper.shared().createObjectNode();
 	}

@@ -2,7 +2,6 @@ package io.submarine.cluster.internal.task;
 
 import java.lang.reflect.Type;
 import java.util.Map;
-import java.util.Objects;
 import java.util.concurrent.ConcurrentHashMap;
 
 import com.fasterxml.jackson.annotation.JsonIgnoreProperties;
@@ -15,6 +14,7 @@ import io.submarine.cluster.ReadFailedException;
 import io.submarine.cluster.internal.protocol.RequestLimits;
 import io.submarine.cluster.internal.protocol.StoredTask;
 import io.submarine.cluster.internal.protocol.TaskKeys;
+import io.submarine.cluster.internal.support.json.UnreadableValueException;
 import io.submarine.cluster.metadata.MetadataSerializer;
 import io.submarine.cluster.task.Task;
 
@@ -83,7 +83,7 @@ public final class TaskData {
 	}
 
 	private Object deserialize(byte[] bytes, Type type) {
-		return Objects.requireNonNull(this.serializer.deserialize(bytes, type), "The deserialized value is null");
+		return UnreadableValueException.guard(() -> this.serializer.deserialize(bytes, type));
 	}
 
 	/**

@@ -28,6 +28,7 @@ import io.submarine.cluster.internal.support.concurrent.LogLimiter;
 import io.submarine.cluster.internal.support.concurrent.Loggers;
 import io.submarine.cluster.internal.support.concurrent.Scheduler;
 import io.submarine.cluster.internal.support.json.MessageTypes;
+import io.submarine.cluster.internal.support.json.UnreadableValueException;
 import io.submarine.cluster.metadata.MetadataSerializer;
 import io.submarine.cluster.topic.ClusterTopics;
 import io.submarine.cluster.topic.TopicListener;
@@ -293,7 +294,7 @@ public final class Topics implements ClusterTopics, TopicTransport.Observer {
 	private <T> T deserialize(TopicItem item, Class<T> type) {
 		byte[] bytes = item.getPayload().toByteArray();
 		Object message = (type == byte[].class) ? bytes
-				: Objects.requireNonNull(this.serializer.deserialize(bytes, type), "The deserialized message is null");
+				: UnreadableValueException.guard(() -> this.serializer.deserialize(bytes, type));
 		MessageTypes.check(item.getType(), message);
 		return (T) message;
 	}

@@ -78,6 +78,8 @@ public final class StateMachineClient implements ClusterClient {
 
 	private final AtomicInteger openWatches = new AtomicInteger();
 
+	private final StaleEntries staleEntries = new StaleEntries();
+
 	private final Set<StateFeed> feeds = ConcurrentHashMap.newKeySet();
 
 	private final List<StateScan> scans = new CopyOnWriteArrayList<>();
@@ -446,6 +448,11 @@ public final class StateMachineClient implements ClusterClient {
 	@Override
 	public AtomicInteger openWatches() {
 		return this.openWatches;
+	}
+
+	@Override
+	public StaleEntries staleEntries() {
+		return this.staleEntries;
 	}
 
 	@Override

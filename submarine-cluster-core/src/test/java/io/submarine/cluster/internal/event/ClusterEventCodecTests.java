@@ -15,6 +15,7 @@ import io.submarine.cluster.internal.client.StateMachineClient;
 import io.submarine.cluster.internal.client.feed.EventMessage;
 import io.submarine.cluster.internal.client.feed.EventPublished;
 import io.submarine.cluster.internal.event.ClusterEventCodec.UnreadableEventException;
+import io.submarine.cluster.internal.support.json.CheckedJson;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import tools.jackson.databind.DefaultTyping;
@@ -27,6 +28,7 @@ import static io.submarine.cluster.NotApplied.assertThatNotApplied;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
 import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException;
+import static org.assertj.core.api.Assertions.assertThatRuntimeException;
 
 class ClusterEventCodecTests {
 
@@ -168,6 +170,37 @@ class ClusterEventCodecTests {
 		assertThat(Counted.MADE).hasValue(0);
 		assertThat(trusting.readValue(attack.payload(), Holder.class).any()).isInstanceOf(Counted.class);
 		assertThat(Counted.MADE).hasValue(1);
+	}
+
+	@Test
+	void deducedSubtypeIsAcceptedButAnUndeclaredClassNameIsNot() {
+		Drawn drawn = new Drawn(new Box(2), null);
+		assertThat(this.codec.read(published(this.codec.write("id", "me", drawn))).payload()).isEqualTo(drawn);
+		byte[] json = "{\"any\":{\"@class\":\"%s\"}}".formatted(Counted.class.getName())
+			.getBytes(StandardCharsets.UTF_8);
+		CheckedJson reader = new CheckedJson(JsonMapper.shared(),
+				(builder) -> builder.polymorphicTypeValidator(new DeclaredSubtypes()));
+		assertThatRuntimeException().isThrownBy(() -> reader.read(json, Drawn.class))
+			.withMessageContaining("not allowed");
+		assertThat(Counted.MADE).hasValue(0);
+	}
+
+	@ClusterEventType("drawn")
+	record Drawn(Figure figure, @JsonTypeInfo(use = JsonTypeInfo.Id.CLASS) Object any) {
+
+	}
+
+	@JsonTypeInfo(use = JsonTypeInfo.Id.DEDUCTION)
+	sealed interface Figure {
+
+	}
+
+	record Box(int width) implements Figure {
+
+	}
+
+	record Line(int length) implements Figure {
+
 	}
 
 	@ClusterEventType("polymorphic")

@@ -6,6 +6,7 @@ import java.util.List;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.atomic.AtomicInteger;
 
+import io.submarine.cluster.FeedGap;
 import io.submarine.cluster.NotAppliedException;
 import io.submarine.cluster.NotAppliedException.Reason;
 import io.submarine.cluster.event.ClusterEvent;
@@ -13,9 +14,13 @@ import io.submarine.cluster.event.DeadLetter;
 import io.submarine.cluster.internal.client.feed.EventMessage;
 import io.submarine.cluster.internal.event.ClusterEventListeners.ListenerObserver;
 import io.submarine.cluster.internal.event.ClusterEventListeners.SkipReason;
+import io.submarine.cluster.metadata.WatchListener;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.extension.ExtendWith;
 
+import org.springframework.boot.test.system.CapturedOutput;
+import org.springframework.boot.test.system.OutputCaptureExtension;
 import org.springframework.util.backoff.FixedBackOff;
 
 import static org.assertj.core.api.Assertions.assertThat;
@@ -106,6 +111,62 @@ class ListenerFailureTests {
 		assertThat(letter.payload()).isEqualTo("{\"id\":");
 		handler.awaitEvents(1);
 		assertThat(handler.notes()).containsExactly("0");
+	}
+
+	@Test
+	void listenerThatFailsFinallyReceivesAGapBeforeTheNextEvent() {
+		List<Object> received = new CopyOnWriteArrayList<>();
+		this.listeners.start("failing", new RecordingHandler() {
+
+			@Override
+			public void handle(ClusterEvent<?> event) {
+				if (((Note) event.payload()).id().equals("0")) {
+					throw new IllegalStateException("always");
+				}
+				received.add("next");
+			}
+
+			@Override
+			public void onGap(FeedGap gap) {
+				received.add(gap);
+			}
+
+		});
+		startDeadLetters();
+		this.listeners.publish(2);
+		long revision = awaitDeadLetter().revision();
+		TestListeners.await().until(() -> received.contains("next"));
+		assertThat(received).containsExactly(new FeedGap(revision, revision, FeedGap.Cause.EVENT_SKIPPED), "next");
+		assertThat(this.deadLetters.gaps).isEmpty();
+	}
+
+	@Test
+	@ExtendWith(OutputCaptureExtension.class)
+	void unreadableEventCausesAGapAndIsNotQuoted(CapturedOutput output) {
+		RecordingHandler handler = new RecordingHandler();
+		this.listeners.start("reading", handler);
+		List<FeedGap> subscriberGaps = new CopyOnWriteArrayList<>();
+		this.listeners.own.subscribe(Note.class, new WatchListener<ClusterEvent<Note>>() {
+
+			@Override
+			public void onNext(ClusterEvent<Note> event) {
+			}
+
+			@Override
+			public void onGap(FeedGap gap) {
+				subscriberGaps.add(gap);
+			}
+
+		});
+		startDeadLetters();
+		this.listeners.other
+			.publish(new EventMessage("bad", "test.note", "other", "hunter2".getBytes(StandardCharsets.UTF_8)));
+		DeadLetter letter = awaitDeadLetter();
+		List<FeedGap> expected = List
+			.of(new FeedGap(letter.revision(), letter.revision(), FeedGap.Cause.EVENT_SKIPPED));
+		assertThat(handler.gaps).isEqualTo(expected);
+		TestListeners.await().until(() -> subscriberGaps.equals(expected));
+		assertThat(letter.error() + output).contains("not valid JSON").doesNotContain("hunter2");
 	}
 
 	@Test

@@ -2,6 +2,7 @@ package io.submarine.cluster.internal.actuator.health;
 
 import java.time.Instant;
 import java.util.LinkedHashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.function.Supplier;
@@ -25,13 +26,17 @@ import org.springframework.boot.health.contributor.Status;
  * {@link HealthIndicator} that reports the state of a cluster as seen by this instance.
  * The status is {@code UP} while reads and writes work, {@code OUT_OF_SERVICE} while the
  * cluster is starting or read-only, and {@code DOWN} while it is unavailable or stopped.
- * The check makes no network calls, so it always returns immediately.
+ * It is also {@code OUT_OF_SERVICE} while a watch cannot deserialize an entry, because
+ * the application's copy of that entry is stale. The check makes no network calls, so it
+ * always returns immediately.
  * <p>
  * Do not use this indicator in a probe. In a readiness probe, it would take all instances
  * out of service when the database is down or the quorum is lost. In a liveness probe, it
  * would restart them, which does not end the outage.
  */
 public class ClusterHealthIndicator extends AbstractHealthIndicator {
+
+	private static final int MAX_LISTED_KEYS = 10;
 
 	private final ClusterParts parts;
 
@@ -74,6 +79,15 @@ public class ClusterHealthIndicator extends AbstractHealthIndicator {
 		if (view.detail() != null) {
 			builder.withDetail("reason", view.detail());
 		}
+		List<String> unreadable = unreadableKeys();
+		if (!unreadable.isEmpty()) {
+			builder.withDetail("unreadableEntries", unreadable);
+		}
+	}
+
+	private List<String> unreadableKeys() {
+		ClusterParts.Services services = this.parts.services();
+		return (services != null) ? services.staleEntries().keys(MAX_LISTED_KEYS) : List.of();
 	}
 
 	private static void addRaftDetails(Health.Builder builder, ClusterView view, MonitoredServer server) {
@@ -145,9 +159,9 @@ public class ClusterHealthIndicator extends AbstractHealthIndicator {
 		return details;
 	}
 
-	private static Status status(ClusterStatus status) {
+	private Status status(ClusterStatus status) {
 		return switch (status) {
-			case AVAILABLE -> Status.UP;
+			case AVAILABLE -> unreadableKeys().isEmpty() ? Status.UP : Status.OUT_OF_SERVICE;
 			case STARTING, READ_ONLY -> Status.OUT_OF_SERVICE;
 			case UNAVAILABLE, STOPPED -> Status.DOWN;
 		};

@@ -13,6 +13,7 @@ import io.submarine.cluster.NotAppliedException;
 import io.submarine.cluster.internal.protocol.StompHeader;
 import io.submarine.cluster.internal.protocol.StompMessage;
 import io.submarine.cluster.internal.support.concurrent.Loggers;
+import io.submarine.cluster.internal.support.json.UnreadableValueException;
 import io.submarine.cluster.internal.topic.Topics;
 import io.submarine.cluster.topic.TopicSubscription;
 import org.jspecify.annotations.Nullable;
@@ -169,7 +170,8 @@ final class StompBridge implements AutoCloseable {
 		}
 		SimpMessageHeaderAccessor headers = SimpMessageHeaderAccessor.create(SimpMessageType.MESSAGE);
 		if (!message.getOtherHeaders().isEmpty()) {
-			Map<?, ?> others = JsonMapper.shared().readValue(message.getOtherHeaders(), Map.class);
+			Map<?, ?> others = (Map<?, ?>) UnreadableValueException
+				.guard(() -> JsonMapper.shared().readValue(message.getOtherHeaders(), Map.class));
 			others.forEach((name, value) -> headers.setHeader((String) name, value));
 		}
 		headers.setDestination(message.getDestination());

@@ -154,7 +154,7 @@ class MetricsDocumentationTests {
 		given(this.server.address()).willReturn(new ServerAddress("a", 1));
 		given(this.server.view()).willReturn(view);
 		Services services = new Services("submarine-server", "shop", "shop", null, locks, engine, null, null, null,
-				mock(Topics.class), null);
+				mock(Topics.class), null, null);
 		new ClusterMetrics(List.of(new ClusterParts(this.cluster, server.orElse(null), server.orElse(null),
 				this.database, () -> RetryQueueView.EMPTY, services)), null)
 			.bindTo(this.registry);

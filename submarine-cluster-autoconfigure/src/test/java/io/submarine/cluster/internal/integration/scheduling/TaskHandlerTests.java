@@ -170,9 +170,9 @@ class TaskHandlerTests {
 	void dataThatTheHandlerWouldReceiveIncompletelyIsRefused() {
 		start();
 		assertThatExceptionOfType(NotAppliedException.class)
-			.isThrownBy(() -> this.tasks.enqueue(Task.of("untyped", Map.of("id", 7L))))
-			.withMessageContaining("would be deserialized as a java.lang.Integer");
-		this.tasks.enqueue(Task.of("untyped", Map.of("id", 7)).id("1").after(Duration.ofHours(1)));
+			.isThrownBy(() -> this.tasks.enqueue(Task.of("untyped", Map.of("id", new Spec("a")))))
+			.withMessageContaining("would be deserialized as a java.util.LinkedHashMap");
+		this.tasks.enqueue(Task.of("untyped", Map.of("id", 7L)).id("1").after(Duration.ofHours(1)));
 		assertThat(this.tasks.list("untyped")).extracting(TaskInfo::id).containsExactly("1");
 	}
 

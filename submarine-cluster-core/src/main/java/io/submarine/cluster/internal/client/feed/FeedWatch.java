@@ -137,14 +137,23 @@ public abstract class FeedWatch implements FeedFollower.Reader {
 	}
 
 	private void start() {
-		if (!this.client.atStart(this.what, this.follower::start)) {
+		if (!this.client.atStart(this.what, () -> this.follower.start().thenRun(this::checkOpened))) {
 			this.client.startupWait().await(false);
 			this.follower.startAndWait();
+			checkOpened();
 		}
 		else if (this.client.isStopped()) {
 			logger.warn("No changes will be delivered for {} because the application context is stopped or "
 					+ "closed. Delivery starts only if the context is started again.", this.what);
 		}
+	}
+
+	/**
+	 * Called once, after the starting point has been reported. An exception fails the
+	 * call that opens the watch, or the startup of the application. If the startup has
+	 * not waited that long, the watch stays open.
+	 */
+	protected void checkOpened() {
 	}
 
 	@Override
@@ -298,6 +307,7 @@ public abstract class FeedWatch implements FeedFollower.Reader {
 		}
 		advance(revision());
 		this.follower.stop();
+		this.client.staleEntries().removeAll(this);
 	}
 
 }

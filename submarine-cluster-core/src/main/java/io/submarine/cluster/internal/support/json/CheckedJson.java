@@ -20,7 +20,6 @@ import tools.jackson.core.JacksonException;
 import tools.jackson.core.JsonGenerator;
 import tools.jackson.core.JsonParser;
 import tools.jackson.core.JsonToken;
-import tools.jackson.core.exc.InputCoercionException;
 import tools.jackson.core.util.JsonParserDelegate;
 import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.ObjectWriter;
@@ -74,6 +73,7 @@ public final class CheckedJson {
 			.addModule(new SimpleModule(StoredFields.class.getName()).setSerializerModifier(this.fields))
 			.addModule(new SimpleModule(ExactReads.class.getName()).setSerializerModifier(this.numbers)
 				.setDeserializerModifier(new ExactReads(mapper)))
+			.addModule(new SimpleModule(ExactTimestamps.class.getName()).setSerializerModifier(new ExactTimestamps()))
 			.build();
 		this.plain = (mapper instanceof DefaultMapper) ? new PlainValues(this.mapper) : null;
 	}
@@ -238,8 +238,9 @@ public final class CheckedJson {
 			}
 		}
 		catch (JacksonException ex) {
+			UnreadableValueException cause = UnreadableValueException.of(ex);
 			throw new IllegalArgumentException(value.getClass().getSimpleName()
-					+ " could not be deserialized from its own JSON. Cause: " + ex.getOriginalMessage(), ex);
+					+ " could not be deserialized from its own JSON. Cause: " + cause.getMessage(), cause);
 		}
 		finally {
 			this.largeCheck.release(large ? 1 : 0);
@@ -248,24 +249,27 @@ public final class CheckedJson {
 
 	/**
 	 * Deserializes a value.
-	 * @throws RuntimeException if the JSON cannot be deserialized to the given type
+	 * @throws UnreadableValueException if the JSON cannot be deserialized to the type
 	 */
 	public @Nullable Object read(byte[] json, Type type) {
 		try (JsonParser parser = new ExactNumbers(this.mapper.createParser(json))) {
 			return this.mapper.readValue(parser, this.mapper.constructType(type));
 		}
+		catch (RuntimeException ex) {
+			throw UnreadableValueException.of(ex);
+		}
 	}
 
 	/**
 	 * Variant of {@link #read} for JSON that may have been written for any class.
-	 * @throws RuntimeException also if the type knows none of the JSON's properties, in
-	 * which case Jackson would return an empty object
+	 * @throws UnreadableValueException also if the type knows none of the JSON's
+	 * properties, in which case Jackson would return an empty object
 	 */
 	public @Nullable Object readRelated(byte[] json, Type type) {
 		Object value = read(json, type);
 		if (value != null && !(value instanceof Map || value instanceof Collection || value instanceof JsonNode)
 				&& !StoredFields.isJdkClass(value.getClass()) && isUnrelated(json, type, value.getClass())) {
-			throw new IllegalArgumentException(
+			throw new UnreadableValueException(
 					"The JSON has none of the properties of %s, so it was written for another type"
 						.formatted(value.getClass().getName()));
 		}
@@ -388,8 +392,7 @@ public final class CheckedJson {
 
 		private void check(boolean fits, Class<?> type) {
 			if (!fits) {
-				throw new InputCoercionException(this,
-						"The number %s is out of range for type %s".formatted(getString(), type), currentToken(), type);
+				throw new UnreadableValueException("The number is out of range for type %s.".formatted(type));
 			}
 		}
 

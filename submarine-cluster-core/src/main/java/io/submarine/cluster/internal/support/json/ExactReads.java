@@ -91,7 +91,7 @@ final class ExactReads extends ValueDeserializerModifier {
 			@Override
 			public Object deserializeKey(String key, DeserializationContext context) {
 				Object number = keys.deserializeKey(key, context);
-				checkText(key, number, context);
+				checkText(key, number);
 				return number;
 			}
 
@@ -114,7 +114,7 @@ final class ExactReads extends ValueDeserializerModifier {
 		String text = parser.hasToken(JsonToken.VALUE_STRING) ? parser.getString() : null;
 		Object number = guarded.getDelegatee().deserialize(parser, context);
 		if (text != null && !guarded.formatted) {
-			checkText(text, number, context);
+			checkText(text, number);
 		}
 		return number;
 	}
@@ -135,15 +135,14 @@ final class ExactReads extends ValueDeserializerModifier {
 
 		};
 		Object array = guarded.getDelegatee().deserialize(observed, context);
-		texts.forEach((index, text) -> checkText(text, Array.get(array, index), context));
+		texts.forEach((index, text) -> checkText(text, Array.get(array, index)));
 		return array;
 	}
 
-	private static void checkText(String text, @Nullable Object number, DeserializationContext context) {
+	private static void checkText(String text, @Nullable Object number) {
 		if (number == null || !(text.equals(number.toString())
 				|| (number instanceof BigDecimal decimal && text.equals(plainText(decimal, text))))) {
-			context.reportInputMismatch(Number.class,
-					"The JSON is a string that would change if it were read as a number");
+			throw new UnreadableValueException("The JSON is a string that would change if it were read as a number.");
 		}
 	}
 
@@ -155,6 +154,10 @@ final class ExactReads extends ValueDeserializerModifier {
 	private @Nullable Object readTime(Guarded guarded, JsonParser parser, DeserializationContext context) {
 		boolean number = parser.currentToken().isNumeric();
 		String text = parser.hasToken(JsonToken.VALUE_STRING) ? parser.getString() : "";
+		Object timestamp = guarded.formatted ? null : ExactTimestamps.read(text, guarded.handledType());
+		if (timestamp != null) {
+			return timestamp;
+		}
 		Object time = guarded.getDelegatee().deserialize(parser, context);
 		boolean suspicious = number || NUMBER.matcher(text).matches()
 				|| ((time instanceof LocalDate || time instanceof LocalTime) && text.contains("T"))
@@ -162,9 +165,9 @@ final class ExactReads extends ValueDeserializerModifier {
 		if (suspicious && !guarded.formatted && !(time instanceof Year)) {
 			JsonNode written = this.mapper.valueToTree(time);
 			if (number ? !written.isNumber() : !text.equals(written.asString(""))) {
-				context.reportInputMismatch(guarded.handledType(),
-						"The JSON is a number whose unit is unknown, or has more fields than a %s",
-						guarded.handledType().getSimpleName());
+				throw new UnreadableValueException(
+						"The JSON is a number whose unit is unknown, or has more fields than a %s."
+							.formatted(guarded.handledType().getSimpleName()));
 			}
 		}
 		return time;
@@ -175,9 +178,9 @@ final class ExactReads extends ValueDeserializerModifier {
 		Object value = guarded.getDelegatee().deserialize(parser, context);
 		if (array != null && value instanceof Set<?> set && set.size() < array.getEntryCount()
 				&& !hasReferences(guarded, context)) {
-			context.reportInputMismatch(Set.class,
-					"The JSON has equal elements, so a set would keep only %s of its %s elements", set.size(),
-					array.getEntryCount());
+			throw new UnreadableValueException(
+					"The JSON has equal elements, so a set would keep only %s of its %s elements.".formatted(set.size(),
+							array.getEntryCount()));
 		}
 		return value;
 	}

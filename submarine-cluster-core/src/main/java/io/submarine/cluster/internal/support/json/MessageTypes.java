@@ -59,7 +59,7 @@ public final class MessageTypes {
 
 	/**
 	 * Verifies that a deserialized message has the type that its publisher described.
-	 * @throws IllegalArgumentException if the types are unrelated
+	 * @throws UnreadableValueException if the types are unrelated
 	 */
 	public static void check(String published, Object message) {
 		String own = describe(message);
@@ -73,7 +73,7 @@ public final class MessageTypes {
 		boolean renamed = !words.get(0).equals(NO_FIELDS) && own.startsWith(words.get(0) + " ")
 				&& !hasSibling(type, name);
 		if (!renamed && !words.contains(type.getSimpleName())) {
-			throw new IllegalArgumentException(("The message was published as %s, which is not a version of %s. Use a "
+			throw new UnreadableValueException(("The message was published as %s, which is not a version of %s. Use a "
 					+ "separate topic for each type, or subscribe to a common supertype that is annotated with "
 					+ "@JsonTypeInfo.")
 				.formatted(StringUtils.truncate(name), type.getName()));

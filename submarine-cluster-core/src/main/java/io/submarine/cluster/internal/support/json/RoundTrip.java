@@ -9,8 +9,6 @@ import java.lang.reflect.TypeVariable;
 import java.lang.reflect.WildcardType;
 import java.math.BigDecimal;
 import java.nio.file.Path;
-import java.time.Instant;
-import java.time.temporal.ChronoUnit;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -51,6 +49,10 @@ import org.springframework.util.ReflectionUtils;
  * this, because it may not be overridden or may compare only an ID. An object of this
  * class is used for a single comparison.
  * <p>
+ * Only a loss of information is a difference. Numbers and dates are compared by value,
+ * and collections by their elements, so the {@code Long} 7 may become an {@code Integer},
+ * and a set may become a list. A scalar such as a time or a UUID may become its text.
+ * <p>
  * A position in the object graph is called <i>open</i> if its declared type is a type
  * variable. An example is an element of a list that is itself the top-level value.
  * Jackson deserializes objects at open positions as maps, but the eventual reader can
@@ -59,7 +61,7 @@ import org.springframework.util.ReflectionUtils;
  * only possible type argument is {@code Object}, so the position does not count as open.
  * <p>
  * The messages created here contain field and class names but no values, because values
- * may be confidential. Jackson's messages, which are passed on, may quote a value.
+ * may be confidential.
  */
 final class RoundTrip {
 
@@ -121,26 +123,26 @@ final class RoundTrip {
 		if (original == null || copy == null) {
 			return new Difference(LOST);
 		}
-		if (StoredFields.isJdkClass(original.getClass()) && !isContainer(original) && Objects.deepEquals(original, copy)
-				&& (!(original instanceof Date) || original.getClass() == copy.getClass())) {
-			return null;
-		}
-		if (open != null && original instanceof Number first && copy instanceof Number second
-				&& isSameNumber(first, second)) {
+		if (isSameScalar(original, copy)) {
 			return null;
 		}
 		if (!this.parents.add(original)) {
 			return null;
 		}
 		try {
-			return compareContents(original, copy, open);
+			Object typed = isUntypedScalar(original, copy) ? this.mapper.convertValue(copy, publicClass(original))
+					: copy;
+			if (typed == null) {
+				return new Difference(LOST);
+			}
+			return isSameScalar(original, typed) ? null : compareContents(original, typed, open);
 		}
 		catch (JacksonException ex) {
 			return new Difference(
 					"could not be deserialized as %s.%s Cause: %s".formatted(
 							original.getClass().getName(), (open != null)
 									? " A collection keeps its element type only if it is a field of a class." : "",
-							ex.getOriginalMessage()));
+							UnreadableValueException.of(ex).getMessage()));
 		}
 		finally {
 			this.parents.remove(original);
@@ -169,9 +171,37 @@ final class RoundTrip {
 		return value instanceof Collection || value instanceof Map || value instanceof Object[];
 	}
 
+	private static boolean isSameScalar(Object original, Object copy) {
+		if (original instanceof Enum) {
+			return original.equals(copy);
+		}
+		if (!StoredFields.isJdkClass(original.getClass()) || isContainer(original)) {
+			return false;
+		}
+		if (original instanceof Date first && copy instanceof Date second) {
+			return ExactTimestamps.isSameTime(first, second);
+		}
+		return Objects.deepEquals(original, copy)
+				|| (original instanceof Number first && copy instanceof Number second && isSameNumber(first, second));
+	}
+
 	/**
-	 * Compares two numbers by their numeric value. JSON has only one number type, so at
-	 * an open position the {@code Long} 7 is deserialized as the {@code Integer} 7.
+	 * Returns whether the copy is the JSON form of a scalar whose type is not declared,
+	 * as in a row from JDBC. A reader can convert it. In contrast, the map that results
+	 * from an object of the application has lost its class.
+	 */
+	private static boolean isUntypedScalar(Object original, Object copy) {
+		if (copy instanceof List) {
+			return original.getClass().isArray() && !isContainer(original);
+		}
+		return copy instanceof String && !isContainer(original)
+				&& (original instanceof Enum || StoredFields.isJdkClass(original.getClass()));
+	}
+
+	/**
+	 * Compares two numbers by their numeric value. JSON has only one number type, so
+	 * without a declared type the {@code Long} 7 is deserialized as the {@code Integer}
+	 * 7.
 	 */
 	private static boolean isSameNumber(Number original, Number copy) {
 		try {
@@ -188,12 +218,12 @@ final class RoundTrip {
 					"is a collection that declares additional fields, which would not be stored. Use a class "
 							+ "that holds the collection in a field instead of extending it.");
 		}
-		if (original.getClass().getName().equals("java.sql.Timestamp") && hasNanoseconds(original)) {
+		if (original instanceof Date date && ExactTimestamps.extraNanos(date) != 0) {
 			return new Difference(
-					"is a Timestamp with sub-millisecond precision, but only milliseconds would be stored. "
-							+ "Use an Instant instead.");
+					"is a Timestamp with sub-millisecond precision, but its format keeps only milliseconds. "
+							+ "Remove the format, or use an Instant instead.");
 		}
-		String lost = lostTrait(original, copy, open != null);
+		String lost = lostTrait(original, copy);
 		if (lost != null) {
 			return new Difference("would lose its %s.".formatted(lost));
 		}
@@ -226,8 +256,7 @@ final class RoundTrip {
 				.formatted(original.getClass().getName(), typed.getClass().getName()));
 		}
 		for (Field field : stored) {
-			Difference found = compare(ReflectionUtils.getField(field, original),
-					ReflectionUtils.getField(field, typed),
+			Difference found = compareField(field, original, typed,
 					(open != null && hasVariable(field.getGenericType())) ? inside(open, field) : null);
 			if (found != null) {
 				return found.in("." + field.getName());
@@ -236,8 +265,34 @@ final class RoundTrip {
 		return null;
 	}
 
+	private @Nullable Difference compareField(Field field, Object original, Object copy, @Nullable Position open) {
+		Object value = ReflectionUtils.getField(field, original);
+		Object copied = ReflectionUtils.getField(field, copy);
+		if (value == null && copied != null) {
+			// The getter may have supplied a default, which the copy then holds.
+			value = this.fields.readGetter(field, original);
+		}
+		Difference found = compare(value, copied, open);
+		return (found != null && isCachedHashCode(field, original, copy)) ? null : found;
+	}
+
+	/** Returns whether a field is the same once both objects have computed their hash. */
+	private static boolean isCachedHashCode(Field field, Object original, Object copy) {
+		if (field.getType() != int.class && field.getType() != Integer.class) {
+			return false;
+		}
+		try {
+			return original.hashCode() == copy.hashCode()
+					&& Objects.equals(ReflectionUtils.getField(field, original), ReflectionUtils.getField(field, copy));
+		}
+		catch (RuntimeException | StackOverflowError ex) {
+			// The method does not support an incomplete copy, or a back reference.
+			return false;
+		}
+	}
+
 	/** Describes state that a JDK class has in addition to what its JSON shows. */
-	private static @Nullable String lostTrait(Object original, Object copy, boolean open) {
+	private static @Nullable String lostTrait(Object original, Object copy) {
 		if (hasComparator(original) && !hasComparator(copy)) {
 			return "comparator. Copy the elements to a List or a LinkedHashMap";
 		}
@@ -248,10 +303,6 @@ final class RoundTrip {
 		if (original instanceof Calendar first && copy instanceof Calendar second
 				&& !first.getTimeZone().hasSameRules(second.getTimeZone())) {
 			return "time zone. Use a ZonedDateTime instead";
-		}
-		if (!open && ((original instanceof Set && !(copy instanceof Set))
-				|| (original instanceof Object[] && !(copy instanceof Object[])))) {
-			return "type, because a set or an array is read as a List unless it is declared as a set or an array";
 		}
 		boolean linked = original instanceof LinkedHashSet || original instanceof LinkedHashMap;
 		return (linked && (copy.getClass() == HashSet.class || copy.getClass() == HashMap.class))
@@ -279,12 +330,6 @@ final class RoundTrip {
 		// collection itself. Its fields then hold the elements and are not additional
 		// state.
 		return found && !Modifier.isAbstract(type.getModifiers()) && type != Object.class;
-	}
-
-	@SuppressWarnings("JavaUtilDate") // The java.sql module may be absent.
-	private static boolean hasNanoseconds(Object timestamp) {
-		Instant instant = ((Date) timestamp).toInstant();
-		return !instant.truncatedTo(ChronoUnit.MILLIS).equals(instant);
 	}
 
 	private Object json(Object value) {

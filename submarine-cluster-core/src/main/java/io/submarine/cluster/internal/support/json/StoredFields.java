@@ -1,5 +1,6 @@
 package io.submarine.cluster.internal.support.json;
 
+import java.lang.reflect.AnnotatedElement;
 import java.lang.reflect.Field;
 import java.lang.reflect.Modifier;
 import java.util.ArrayList;
@@ -8,6 +9,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.stream.Stream;
 
 import org.jspecify.annotations.Nullable;
 import tools.jackson.databind.AnnotationIntrospector;
@@ -26,13 +28,15 @@ import org.springframework.util.StringUtils;
  * A Jackson serializer modifier that records which classes Jackson serializes as beans
  * (property by property), and which of their fields must survive a round trip. These are
  * all instance fields except transient fields, generated fields, and fields that Jackson
- * is configured to ignore.
+ * is configured to ignore or that are annotated with {@code @Transient}.
  */
 final class StoredFields extends ValueSerializerModifier {
 
 	private static final long serialVersionUID = 1L;
 
 	private final transient Map<Class<?>, List<Field>> fields = new ConcurrentHashMap<>();
+
+	private final transient Map<Field, AnnotatedMethod> getters = new ConcurrentHashMap<>();
 
 	/**
 	 * Returns the fields of the given class that must survive a round trip. Returns
@@ -41,6 +45,15 @@ final class StoredFields extends ValueSerializerModifier {
 	 */
 	@Nullable List<Field> of(Class<?> type) {
 		return this.fields.get(type);
+	}
+
+	/**
+	 * Returns the value that is serialized for a field, which a getter may compute, or
+	 * {@code null} if the field has no getter.
+	 */
+	@Nullable Object readGetter(Field field, Object bean) {
+		AnnotatedMethod getter = this.getters.get(field);
+		return (getter != null && getter.getDeclaringClass().isInstance(bean)) ? getter.getValue(bean) : null;
 	}
 
 	@Override
@@ -53,6 +66,15 @@ final class StoredFields extends ValueSerializerModifier {
 
 			ReflectionUtils.doWithFields(type, stored::add,
 					(field) -> isState(field) && !ignored.contains(field.getName()) && open(field));
+			for (BeanPropertyWriter property : properties) {
+				if (property.getMember() instanceof AnnotatedMethod getter) {
+					Field field = ReflectionUtils.findField(type, fieldName(getter));
+					if (field != null) {
+						getter.fixAccess(false);
+						this.getters.put(field, getter);
+					}
+				}
+			}
 			this.fields.put(type, List.copyOf(stored));
 		}
 		return properties;
@@ -85,17 +107,27 @@ final class StoredFields extends ValueSerializerModifier {
 			names.addAll(listed.getIgnored());
 		}
 		for (AnnotatedField field : type.fields()) {
-			if (annotations.hasIgnoreMarker(config, field)) {
+			if (annotations.hasIgnoreMarker(config, field) || isTransient(field.getAnnotated())) {
 				names.add(field.getName());
 			}
 		}
 		for (AnnotatedMethod method : type.memberMethods()) {
-			if (annotations.hasIgnoreMarker(config, method)) {
+			if (annotations.hasIgnoreMarker(config, method) || isTransient(method.getAnnotated())) {
 				names.add(method.getName());
-				names.add(StringUtils.uncapitalizeAsProperty(method.getName().replaceFirst("^(get|set|is)", "")));
+				names.add(fieldName(method));
 			}
 		}
 		return names;
+	}
+
+	/** Recognizes the annotations of JPA and Spring Data without depending on them. */
+	private static boolean isTransient(AnnotatedElement member) {
+		return Stream.of(member.getAnnotations())
+			.anyMatch((annotation) -> annotation.annotationType().getSimpleName().equals("Transient"));
+	}
+
+	private static String fieldName(AnnotatedMethod accessor) {
+		return StringUtils.uncapitalizeAsProperty(accessor.getName().replaceFirst("^(get|set|is)", ""));
 	}
 
 }

@@ -5,8 +5,9 @@
  * can prove its result. {@code ExactReads} prevents a read from changing a value. When a
  * value is changed, {@code UnknownProperties} and {@code JsonMerge} keep the properties
  * that the caller's class does not know. {@code MessageTypes} recognizes topic messages
- * of an unrelated class. {@code CheckedJson} is thread-safe. It throws an unchecked
- * exception if a value cannot be serialized, cannot be deserialized, or fails the check.
+ * of an unrelated class. {@code UnreadableValueException} keeps the content of values out
+ * of messages. {@code CheckedJson} is thread-safe. It throws an unchecked exception if a
+ * value cannot be serialized, cannot be deserialized, or fails the check.
  */
 @NullMarked
 package io.submarine.cluster.internal.support.json;
