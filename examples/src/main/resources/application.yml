@@ -2,8 +2,10 @@
 server:
   address: 127.0.0.1
 
+# Without a profile, the application runs alone.
+submarine.server.addr: single-instance
+
 # The following profiles run a cluster of three servers on one machine.
-# Without a profile, the application runs as a single-instance cluster.
 ---
 spring.config.activate.on-profile: server1
 server.port: 8081

@@ -8,8 +8,10 @@ management.endpoints.web.exposure.include: health, cluster
 # The example does not use HTTP sessions.
 submarine.cluster.local-state.ignore: http-sessions
 
+# Without a profile, the application runs alone.
+submarine.server.addr: single-instance
+
 # The following profiles run a cluster of three servers on one machine.
-# Without a profile, the application runs as a single-instance cluster.
 ---
 spring.config.activate.on-profile: server1
 server.port: 8081

@@ -151,6 +151,7 @@ public final class Footprint {
 				"--spring.profiles.active=" + variant.profile(), "--server.port=0", "--server.address=127.0.0.1",
 				"--spring.main.banner-mode=off", "--logging.pattern.console=LOG %p %replace(%m){'\\n',' '}%n",
 				"--spring.data.redis.host=127.0.0.1", "--spring.data.redis.port=" + this.redisPort,
+				"--submarine.server.addr=single-instance",
 				"--submarine.cluster.data-dir=" + Files.createTempDirectory(this.temporary, "data")));
 		try (Launch launch = new Launch(command)) {
 			return launch.measure(settle, window);

@@ -44,7 +44,7 @@ class ParallelTestsTests {
 					submarine.cluster.data-dir: data
 					""".formatted(production.socket().getLocalPort()));
 			List<String> application = Jvm.quickCommand(CountingApplication.class, "stay");
-			application.addAll(1, List.of("-Dsubmarine.server.addr=", "-Dsubmarine.cluster.role=auto"));
+			application.addAll(1, List.of("-Dsubmarine.server.addr=single-instance", "-Dsubmarine.cluster.role=auto"));
 			List<String> build = Jvm.quickCommand(UsersTest.class);
 			build.add(1, "-Djava.io.tmpdir=" + folder);
 			for (List<String> command : List.of(application, build, build)) {

@@ -42,7 +42,8 @@ class SameApplicationTwiceTests {
 	}
 
 	private static List<String> command(Path home, String what) {
-		List<String> command = new ArrayList<>(Jvm.quickCommand(CountingApplication.class, what));
+		// As in an IDE, the classes must not come from a jar.
+		List<String> command = new ArrayList<>(Jvm.command(CountingApplication.class, what));
 		command.add(1, "-Duser.home=" + home);
 		return command;
 	}
