@@ -51,8 +51,10 @@ import org.springframework.context.annotation.Primary;
  * {@code database:} followed by a name, the application's database (see
  * {@link ClusterDataSource}) stores the cluster's log, and every instance appends to that
  * log and applies it. The {@code workbench.server.addr} property configures the
- * {@code workbench-server} cluster in the same way. If neither property is set, the
- * application runs {@code submarine-server} as a single-instance cluster.
+ * {@code workbench-server} cluster in the same way. If neither property is set, an
+ * application that runs from a jar or on a cloud platform uses database mode with its own
+ * name, or fails to start if it has no name or no suitable database. In development and
+ * in tests, it runs {@code submarine-server} as a single-instance cluster.
  * <p>
  * Each cluster is exposed as a {@link Cluster} bean. The components of the primary
  * cluster, such as its {@link ClusterLocks}, are also exposed as beans. If the instance

@@ -2,6 +2,7 @@ package io.submarine.cluster.autoconfigure;
 
 import io.submarine.cluster.internal.check.ModuleVersions;
 import io.submarine.cluster.internal.properties.ClusterName;
+import io.submarine.cluster.internal.properties.Deployed;
 import io.submarine.cluster.internal.test.IsolatedCluster;
 
 import org.springframework.boot.EnvironmentPostProcessor;
@@ -26,6 +27,7 @@ final class ClusterEnvironmentPostProcessor implements EnvironmentPostProcessor 
 		if (!ClusterName.isAnyEnabled(environment)) {
 			return;
 		}
+		Deployed.detect(environment, application.getMainApplicationClass());
 		if (isBuildStep()) {
 			// Add the overrides as late as possible, because other initializers also add
 			// property sources and must not take precedence.

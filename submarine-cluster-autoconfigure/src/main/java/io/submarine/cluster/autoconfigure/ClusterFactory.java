@@ -40,6 +40,7 @@ import io.submarine.cluster.internal.setup.DataDirectoryChoice;
 import io.submarine.cluster.internal.setup.DependencyLogFilter;
 import io.submarine.cluster.internal.setup.EventTypes;
 import io.submarine.cluster.internal.setup.LocalAddresses;
+import io.submarine.cluster.internal.setup.LocalData;
 import io.submarine.cluster.internal.setup.LocalMember;
 import io.submarine.cluster.internal.setup.MachineName;
 import io.submarine.cluster.internal.setup.ModeSetup;
@@ -133,9 +134,10 @@ final class ClusterFactory implements BeanFactoryInitializer<ListableBeanFactory
 	 */
 	private String applicationName() {
 		String name = this.environment.getProperty("spring.application.name");
-		if (StringUtils.hasText(name)) {
-			return name;
-		}
+		return StringUtils.hasText(name) ? name : defaultApplicationName();
+	}
+
+	private String defaultApplicationName() {
 		return AutoConfigurationPackages.has(this.context) ? AutoConfigurationPackages.get(this.context).get(0)
 				: "application";
 	}
@@ -223,18 +225,19 @@ final class ClusterFactory implements BeanFactoryInitializer<ListableBeanFactory
 			JRaftVersion.check(ClusterFactory.class.getClassLoader(), name, properties.untestedJraftVersion());
 		}
 		EngineSettings settings = new EngineSettings(name, processRole, properties, options(name), setup, this.context);
+		LocalData local = new LocalData(name, this.environment, properties, List.of(this.application, defaultApplicationName()));
 		// The closer works in reverse order. Add the data directory first so that it is
 		// released after the server has been closed.
-		Path data = processRole.server() ? setup.dataDirectory(processRole, this.application, this.closer) : null;
+		Path data = processRole.server() ? setup.dataDirectory(processRole, local, this.closer) : null;
 		String clientName = clientName();
 		ClusterInstance instance = new ClusterInstance(settings.instance(data, clientName),
-				settings.mode(data, clientName, this.closer), new SpringBeans(this, settings, data, clientName),
+				settings.mode(data, clientName, local, this.closer), new SpringBeans(this, settings, data, clientName),
 				this.closer::add);
 		instance.locks().onAcquired(AcquiredLocks::register);
 		if (properties.events().allowShutdown()) {
 			obeyShutdownRequests(name, instance.events());
 		}
-		setup.warnOfMistakes(processRole, data, this.deployment);
+		setup.warnOfMistakes(processRole, data, local, this.deployment);
 		if (!processRole.server() && properties.role() == Role.AUTO && properties.self() == null) {
 			exitIfListedLater(name, processRole, properties, instance);
 		}

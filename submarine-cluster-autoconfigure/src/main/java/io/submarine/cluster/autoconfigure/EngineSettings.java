@@ -31,7 +31,9 @@ import io.submarine.cluster.internal.server.write.GroupCommit;
 import io.submarine.cluster.internal.setup.ApplicationDatabase;
 import io.submarine.cluster.internal.setup.ClusterCloser;
 import io.submarine.cluster.internal.setup.ClusterSecurity;
+import io.submarine.cluster.internal.setup.LocalData;
 import io.submarine.cluster.internal.setup.ModeSetup;
+import io.submarine.cluster.internal.sqllog.ClusterTables;
 import io.submarine.cluster.internal.state.DefaultLimits;
 import io.submarine.cluster.internal.test.TestHooks;
 import io.submarine.cluster.internal.transport.LinkSettings;
@@ -61,13 +63,13 @@ record EngineSettings(ClusterName name, ProcessRole role, ClusterProperties prop
 	 * Creates the mode. The {@code directory} is the server's data directory, or
 	 * {@code null} if this instance has none.
 	 */
-	InstanceMode mode(@Nullable Path directory, String clientName, ClusterCloser closer) {
+	InstanceMode mode(@Nullable Path directory, String clientName, LocalData local, ClusterCloser closer) {
 		return this.setup.createMode(() -> withServerList(directory),
-				(store, earlier) -> InstanceMode.withDatabase(log(clientName),
-						TestHooks.of(this.context).decorate(store), earlier),
+				(tables) -> InstanceMode.withDatabase(log(clientName), new ClusterTables(
+						TestHooks.of(this.context).decorate(tables.store()), tables.earlier(), tables.guard())),
 				new ApplicationDatabase(this.name, this.context.getBeanFactory(), this.context.getEnvironment(),
 						ClusterDataSource.class),
-				closer);
+				local, closer);
 	}
 
 	private InstanceMode withServerList(@Nullable Path directory) {

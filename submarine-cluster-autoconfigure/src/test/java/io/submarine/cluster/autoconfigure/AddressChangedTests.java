@@ -50,18 +50,13 @@ class AddressChangedTests {
 	}
 
 	@Test
-	void warningExplainsHowToKeepTheDataWhenAServerListIsFirstConfigured(CapturedOutput log) throws IOException {
+	void firstServerListFailsTheStartupUntilTheDataOfTheSingleInstanceIsMoved() {
 		write(withoutAddress());
-		ApplicationContextRunner grown = server(this.after).withPropertyValues(
-				"submarine.server.addr=127.0.0.1:%s,127.0.0.1:%s".formatted(this.after, this.before),
-				"submarine.cluster.self=127.0.0.1:" + this.after);
-		grown.run((context) -> assertThat(context).hasNotFailed());
 		Path embedded = directory(this.after).resolveSibling("embedded-shop");
-		assertThat(log).contains("its data is in " + embedded,
-				"start this server once as the only entry in the server list");
-		FileSystemUtils.deleteRecursively(directory(this.after));
-		Files.move(embedded, directory(this.after));
-		assertKept(server(this.after));
+		server(this.after).run((context) -> assertThat(context).getFailure()
+			.rootCause()
+			.hasMessageContainingAll(embedded.toString(), "has stored as a single instance"));
+		assertKept(server(this.after).withPropertyValues("submarine.cluster.restore-from=" + embedded));
 	}
 
 	@Test

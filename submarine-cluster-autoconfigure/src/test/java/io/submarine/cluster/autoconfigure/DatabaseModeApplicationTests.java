@@ -310,6 +310,7 @@ class DatabaseModeApplicationTests {
 				node(context).server().orElseThrow().backup(out);
 			}
 		});
+		this.admin.batchUpdate("DELETE FROM submarine_log", "DELETE FROM submarine_snapshot");
 		String[] staging = { "submarine.cluster.environment=staging", "submarine.cluster.restore-from=" + backup };
 		instance().withPropertyValues(staging).run((context) -> {
 			assertWritten(context);
@@ -317,8 +318,8 @@ class DatabaseModeApplicationTests {
 		});
 		instance().withPropertyValues(staging)
 			.run((context) -> assertThat(node(context).metadata().get("written", Boolean.class)).contains(false));
-		assertThat(this.admin.queryForList("SELECT name FROM submarine_head", String.class))
-			.containsExactlyInAnyOrder("submarine-server/shop", "submarine-server/shop/staging");
+		assertThat(this.admin.queryForList("SELECT DISTINCT name FROM submarine_log", String.class))
+			.containsExactly("submarine-server/shop/staging");
 	}
 
 	@Test

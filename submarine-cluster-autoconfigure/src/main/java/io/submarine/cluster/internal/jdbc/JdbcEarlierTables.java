@@ -100,6 +100,15 @@ public record JdbcEarlierTables(JdbcLogStore store, String name, String cluster,
 		}
 	}
 
+	/** Returns the names of all clusters in these tables that were not imported. */
+	List<String> namesToImport() {
+		return !exists("submarine_cluster") ? List.of()
+				: this.store.maintain(false,
+						(statements, sql) -> statements.query(
+								"SELECT name FROM submarine_cluster WHERE released_at IS NULL OR released_at <> ?",
+								(row) -> row.getString(1), IMPORTED));
+	}
+
 	private ClusterStartException notStopped() {
 		return new ClusterStartException(
 				("Cluster '%s' cannot be upgraded, because an earlier release is still running or has stopped without "

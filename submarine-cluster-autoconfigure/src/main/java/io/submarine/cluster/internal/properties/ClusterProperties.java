@@ -42,7 +42,8 @@ import org.springframework.util.unit.DataSize;
  * @param environment Name of the deployment environment, such as 'production'. Instances
  * with different environment names, or with and without a name, do not connect to each
  * other. A server records the name in its data directory and does not start if the name
- * changes. In database mode, each environment is a separate cluster with separate data.
+ * changes. In database mode, the cluster records the name, and an instance with another
+ * name does not start.
  * @param untestedJraftVersion Untested JRaft version that you accept at your own risk. A
  * server does not start with an untested version of JRaft on the class path unless this
  * property is set to that version.

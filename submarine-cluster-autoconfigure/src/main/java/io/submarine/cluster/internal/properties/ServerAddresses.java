@@ -26,6 +26,9 @@ public final class ServerAddresses {
 	/** The value that states that the application has only one instance. */
 	public static final String SINGLE_INSTANCE = "single-instance";
 
+	/** The pattern of the name after {@code database:}. */
+	public static final String DATABASE_NAME = "[\\w.-]+";
+
 	private static final int MAX_SERVERS = 100;
 
 	/**

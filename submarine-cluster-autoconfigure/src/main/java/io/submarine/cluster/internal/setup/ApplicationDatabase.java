@@ -10,6 +10,7 @@ import javax.sql.DataSource;
 
 import io.submarine.cluster.ClusterStartException;
 import io.submarine.cluster.internal.properties.ClusterName;
+import io.submarine.cluster.internal.properties.DefaultAddress;
 import io.submarine.cluster.internal.support.concurrent.Loggers;
 import org.slf4j.Logger;
 
@@ -78,8 +79,7 @@ public record ApplicationDatabase(ClusterName name, ConfigurableListableBeanFact
 		}
 		catch (NoSuchBeanDefinitionException ex) {
 			throw new ClusterStartException(
-					"%s selects database mode, but the application has no DataSource bean."
-						.formatted(this.name.addressProperty()),
+					"%s selects database mode, but the application has no DataSource bean.".formatted(selector()),
 					"Add spring-boot-starter-jdbc and a JDBC driver, and set spring.datasource.url. If the application "
 							+ "uses R2DBC, Spring Boot creates no DataSource, so define a DataSource bean for the same "
 							+ "database and annotate it with @ClusterDataSource.",
@@ -90,8 +90,13 @@ public record ApplicationDatabase(ClusterName name, ConfigurableListableBeanFact
 	private ClusterStartException ambiguous(String candidates) {
 		return new ClusterStartException(
 				"%s selects database mode, but the cluster cannot choose between the DataSource beans %s."
-					.formatted(this.name.addressProperty(), candidates),
+					.formatted(selector(), candidates),
 				"Annotate exactly one DataSource bean with @ClusterDataSource.");
+	}
+
+	private String selector() {
+		boolean byDefault = DefaultAddress.databaseName(this.name, this.environment) != null;
+		return (byDefault ? "The default of " : "") + this.name.addressProperty();
 	}
 
 	/**

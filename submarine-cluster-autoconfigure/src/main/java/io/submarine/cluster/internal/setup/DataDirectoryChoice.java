@@ -50,24 +50,23 @@ public final class DataDirectoryChoice {
 	}
 
 	/** Chooses the directory. An "embedded" directory is locked until the closer runs. */
-	static Path choose(ClusterName name, ProcessRole role, ClusterProperties properties, String application,
+	static Path choose(ClusterName name, ProcessRole role, ClusterProperties properties, LocalData local,
 			ClusterCloser closer) {
 		Path configured = properties.dataDir();
 		ServerAddress self = role.self();
+		Path path = (self != null) ? path(name.cluster(), self, configured) : (configured != null)
+				? configured.resolve(name.cluster()) : embedded(name.cluster(), local.application());
+		boolean startsEmpty = configured == null && properties.restoreFrom() == null && !Files.exists(path);
 		if (self == null) {
-			return (configured != null) ? configured.resolve(name.cluster())
-					: claim(name, embedded(defaultRoot(name.cluster()), application), application, closer);
+			if (startsEmpty) {
+				local.checkNewSingleInstance();
+			}
+			return (configured != null) ? path : claim(name, path, local.application(), closer);
 		}
-		Path path = path(name.cluster(), self, configured);
-		if (configured == null && properties.restoreFrom() == null && !Files.exists(path)) {
+		if (startsEmpty) {
 			checkOtherDirectories(name, role.servers(), self, path);
-			String grow = (role.servers().size() == 1) ? ""
-					: " Then start this server once as the only entry in the server list. Afterwards, add the "
-							+ "other servers with empty data directories.";
-			ranAlone(role.cluster(), application).forEach(
-					(old) -> log.warn("Server {} is starting without data. If this application previously ran as a "
-							+ "single-instance cluster, its data is in {}. To keep using that data, stop this server "
-							+ "and replace {} with that directory.{}", self, old, path, grow));
+			local.checkNewServer();
+			warnOfSingleServers(role, self, path);
 		}
 		return path;
 	}
@@ -116,13 +115,18 @@ public final class DataDirectoryChoice {
 	}
 
 	/**
-	 * Returns the existing default directories that may hold data from a single-instance
-	 * cluster. These are the directories of servers that were the only server of their
-	 * cluster, and the "embedded" directory of this application.
+	 * Reports the default directories of servers that were the only server of their
+	 * cluster. They may belong to other applications, so they do not prevent the startup.
 	 */
-	private static Stream<Path> ranAlone(String cluster, String application) {
-		return Stream.concat(stored(cluster, null).stream().filter(StoredServer::wasAlone).map(StoredServer::directory),
-				Stream.of(embedded(defaultRoot(cluster), application)).filter(Files::exists));
+	private static void warnOfSingleServers(ProcessRole role, ServerAddress self, Path path) {
+		String grow = (role.servers().size() == 1) ? ""
+				: " Then start this server once as the only entry in the server list. Afterwards, add the "
+						+ "other servers with empty data directories.";
+		stored(role.cluster(), null).stream()
+			.filter(StoredServer::wasAlone)
+			.forEach((old) -> log.warn("Server {} is starting without data. If this application previously ran as a "
+					+ "single server, its data is in {}. To keep using that data, stop this server and replace {} "
+					+ "with that directory.{}", self, old.directory(), path, grow));
 	}
 
 	static Path home() {
@@ -148,12 +152,15 @@ public final class DataDirectoryChoice {
 	}
 
 	private static Optional<StoredServer> storedByDefault(File directory) {
+		// Skip directories that are not named after the stored address. They are copies,
+		// or belong to single-instance clusters that have no configured address.
+		return readIfPossible(directory.toPath())
+			.filter((server) -> directory.getName().equals(fileName(server.address().toString())));
+	}
+
+	static Optional<StoredServer> readIfPossible(Path directory) {
 		try {
-			// Skip directories that are not named after the stored address. They are
-			// copies, or belong to single-instance clusters that have no configured
-			// address.
-			return StoredServer.read(directory.toPath())
-				.filter((server) -> directory.getName().equals(fileName(server.address().toString())));
+			return StoredServer.read(directory);
 		}
 		catch (ServerStartException ex) {
 			// The unreadable directory may belong to another application, so it must not
@@ -169,8 +176,8 @@ public final class DataDirectoryChoice {
 	 * to the same file name because unsupported characters are replaced. In that case, a
 	 * hash of the name is appended so that the applications do not share a directory.
 	 */
-	private static Path embedded(Path root, String application) {
-		Path plain = root.resolve("embedded-" + fileName(application));
+	static Path embedded(String cluster, String application) {
+		Path plain = defaultRoot(cluster).resolve("embedded-" + fileName(application));
 		Path unique = plain.resolveSibling(
 				plain.getFileName() + "-" + UUID.nameUUIDFromBytes(application.getBytes(StandardCharsets.UTF_8)));
 		if (Files.exists(unique) || !StandardCharsets.US_ASCII.newEncoder().canEncode(application)) {

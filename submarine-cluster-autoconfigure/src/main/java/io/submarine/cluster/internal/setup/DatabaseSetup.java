@@ -2,7 +2,7 @@ package io.submarine.cluster.internal.setup;
 
 import java.nio.file.Path;
 import java.util.List;
-import java.util.function.BiFunction;
+import java.util.function.Function;
 import java.util.function.Supplier;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
@@ -14,11 +14,14 @@ import io.submarine.cluster.internal.instance.InstanceMode;
 import io.submarine.cluster.internal.instance.ProcessRole;
 import io.submarine.cluster.internal.jdbc.JdbcEarlierTables;
 import io.submarine.cluster.internal.jdbc.JdbcLogStore;
+import io.submarine.cluster.internal.jdbc.RestoreSignal;
+import io.submarine.cluster.internal.jdbc.StoredClusters;
 import io.submarine.cluster.internal.properties.ClusterName;
 import io.submarine.cluster.internal.properties.ClusterProperties;
+import io.submarine.cluster.internal.properties.DefaultAddress;
+import io.submarine.cluster.internal.properties.Deployed;
 import io.submarine.cluster.internal.properties.ServerAddresses;
-import io.submarine.cluster.internal.sqllog.EarlierTables;
-import io.submarine.cluster.internal.sqllog.LogStore;
+import io.submarine.cluster.internal.sqllog.ClusterTables;
 import io.submarine.cluster.internal.support.concurrent.Clock;
 import io.submarine.cluster.internal.support.concurrent.Loggers;
 import org.jspecify.annotations.Nullable;
@@ -70,7 +73,7 @@ public record DatabaseSetup(ClusterName name, String databaseName, Environment e
 	}
 
 	@Override
-	public @Nullable Path dataDirectory(ProcessRole role, String application, ClusterCloser closer) {
+	public @Nullable Path dataDirectory(ProcessRole role, LocalData local, ClusterCloser closer) {
 		return PositionDirectory.claim(directory(), this.properties.dataDir() != null, closer);
 	}
 
@@ -88,27 +91,39 @@ public record DatabaseSetup(ClusterName name, String databaseName, Environment e
 	}
 
 	@Override
-	public InstanceMode createMode(Supplier<InstanceMode> withServerList,
-			BiFunction<LogStore, EarlierTables, InstanceMode> withDatabase, ApplicationDatabase database,
-			ClusterCloser closer) {
+	public InstanceMode createMode(Supplier<InstanceMode> withServerList, Function<ClusterTables, InstanceMode> withDatabase,
+			ApplicationDatabase database, LocalData local, ClusterCloser closer) {
 		boolean createSchema = this.properties.database()
 			.initializeSchema() == ClusterProperties.Database.InitializeSchema.ALWAYS;
 		JdbcLogStore store = new JdbcLogStore(rowKey(), createSchema, database::dataSource, database::runInitializers,
 				this.properties.startupTimeout(), Clock.SYSTEM);
 		InMemoryClaim claim = closer.add(new InMemoryClaim(Path.of(directory() + ".in-memory")));
 		store.checkUrlWith((url) -> checkEmbedded(url, claim));
-		return withDatabase.apply(store, new JdbcEarlierTables(store, rowKey(), this.name.cluster(), Clock.SYSTEM));
+		JdbcEarlierTables earlier = new JdbcEarlierTables(store, rowKey(), this.name.cluster(), Clock.SYSTEM);
+		return withDatabase.apply(new ClusterTables(store, earlier, new DatabaseCreationGuard(this.name, rowKey(),
+				RestoreSignal.protecting(store, rowKey(), Clock.SYSTEM), new StoredClusters(store, earlier), local)));
 	}
 
 	private void checkEmbedded(String url, InMemoryClaim claim) {
-		CloudPlatform platform = CloudPlatform.getActive(this.environment);
-		if (platform != null && platform != CloudPlatform.NONE && url.matches("jdbc:h2:(?!tcp:|ssl:).*")) {
+		CloudPlatform platform = Deployed.cloudPlatform(this.environment);
+		if (platform != null && url.matches("jdbc:h2:(?!tcp:|ssl:).*")) {
 			throw new ClusterStartException(
 					"Each instance on the cloud platform %s would form a separate cluster in its embedded database."
 						.formatted(platform),
-					"Set spring.datasource.url to a shared database, or spring.main.cloud-platform=none for one instance.");
+					"Set spring.datasource.url to a shared database. For one instance with its database in a file, set "
+							+ "spring.main.cloud-platform=none.");
 		}
 		if (IN_MEMORY.matcher(url).lookingAt()) {
+			// Spring Boot falls back to such a database if the URL has been forgotten.
+			if (Deployed.isMarked(this.environment)) {
+				throw new ClusterStartException(
+						("The application runs from a jar, but cluster '%s' uses an in-memory database. Each instance "
+								+ "would have its own locks, jobs and data, and would lose that data when it stops.")
+							.formatted(displayName()),
+						("Set spring.datasource.url to a shared database. If there is never more than one instance, "
+								+ "set %s to '%s'.")
+							.formatted(this.name.addressProperty(), ServerAddresses.SINGLE_INSTANCE));
+			}
 			if (!claim.acquire(url)) {
 				throw new ClusterStartException(
 						("Another instance of cluster '%s' on this machine is already using an in-memory database, which "
@@ -138,7 +153,8 @@ public record DatabaseSetup(ClusterName name, String databaseName, Environment e
 	}
 
 	@Override
-	public void warnOfMistakes(ProcessRole role, @Nullable Path data, DeploymentCheck deployment) {
+	public void warnOfMistakes(ProcessRole role, @Nullable Path data, LocalData local, DeploymentCheck deployment) {
+		local.warnOfUnusedData(null);
 		if (role.server() && this.properties.environment() == null) {
 			log.info(
 					"Every application that uses this database with database:{} joins cluster '{}', including one on a "
@@ -166,16 +182,9 @@ public record DatabaseSetup(ClusterName name, String databaseName, Environment e
 		return new DatabaseRoleResolver(this.name, new LocalAddresses());
 	}
 
-	/**
-	 * Returns the first host in the URL of Spring Boot's DataSource, or {@code null} if
-	 * there is none. The bean itself does not exist yet when the instance chooses its
-	 * address.
-	 */
+	/** Returns the first host in the URL of the DataSource, or {@code null} if there is none. */
 	static @Nullable String databaseHost(Environment environment) {
-		Binder binder = Binder.get(environment);
-		String url = binder.bind("spring.datasource.hikari.jdbc-url", String.class)
-			.orElseGet(() -> binder.bind("spring.datasource.url", String.class).orElse(""));
-		Matcher host = URL_HOST.matcher(String.valueOf(url));
+		Matcher host = URL_HOST.matcher(DefaultAddress.databaseUrl(environment));
 		return host.lookingAt() ? host.group(1) : null;
 	}
 

@@ -2,7 +2,7 @@ package io.submarine.cluster.internal.setup;
 
 import java.nio.file.Path;
 import java.util.List;
-import java.util.function.BiFunction;
+import java.util.function.Function;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
 
@@ -13,9 +13,9 @@ import io.submarine.cluster.internal.instance.InstanceMode;
 import io.submarine.cluster.internal.instance.ProcessRole;
 import io.submarine.cluster.internal.properties.ClusterName;
 import io.submarine.cluster.internal.properties.ClusterProperties;
+import io.submarine.cluster.internal.properties.DefaultAddress;
 import io.submarine.cluster.internal.properties.ServerAddresses;
-import io.submarine.cluster.internal.sqllog.EarlierTables;
-import io.submarine.cluster.internal.sqllog.LogStore;
+import io.submarine.cluster.internal.sqllog.ClusterTables;
 import org.jspecify.annotations.Nullable;
 
 import org.springframework.core.env.Environment;
@@ -29,7 +29,7 @@ public interface ModeSetup {
 
 	static ModeSetup of(ClusterName name, Environment environment, ClusterProperties properties) {
 		String property = name.addressProperty();
-		String database = databaseName(environment, property);
+		String database = databaseName(name, environment);
 		return (database != null) ? new DatabaseSetup(name, database, environment, properties)
 				: new ServerListSetup(name, ServerAddresses.read(environment, property), environment, properties);
 	}
@@ -41,14 +41,15 @@ public interface ModeSetup {
 	static boolean anyClusterUsesDatabase(Environment environment) {
 		return Stream.of(ClusterName.values())
 			.filter((name) -> name.isEnabled(environment))
-			.anyMatch((name) -> databaseName(environment, name.addressProperty()) != null);
+			.anyMatch((name) -> databaseName(name, environment) != null);
 	}
 
 	/**
-	 * Returns the name after {@code database:}, or {@code null} if the property does not
-	 * select database mode.
+	 * Returns the name after {@code database:}, or {@code null} if neither the property
+	 * nor its default selects database mode.
 	 */
-	private static @Nullable String databaseName(Environment environment, String property) {
+	private static @Nullable String databaseName(ClusterName cluster, Environment environment) {
+		String property = cluster.addressProperty();
 		String prefix = "database:";
 		if (ServerAddresses.hasPrefix(environment, property, "database")
 				&& ServerAddresses.list(environment, property).equals(List.of("database"))) {
@@ -56,11 +57,11 @@ public interface ModeSetup {
 					"Specify a name for the cluster, such as 'database:shop'.");
 		}
 		if (!ServerAddresses.hasPrefix(environment, property, prefix)) {
-			return null;
+			return DefaultAddress.databaseName(cluster, environment);
 		}
 		List<String> listed = ServerAddresses.list(environment, property);
 		String name = (listed.size() == 1) ? listed.get(0).substring(prefix.length()) : "";
-		if (!name.matches("[\\w.-]+")) {
+		if (!name.matches(ServerAddresses.DATABASE_NAME)) {
 			throw new ClusterStartException(
 					("%s is '%s', but database mode requires a single name that consists of letters, digits, "
 							+ "'.', '_' and '-'.")
@@ -97,7 +98,7 @@ public interface ModeSetup {
 	 * Chooses the directory for the files of a server.
 	 * @return the directory, or {@code null} if the server stores no files
 	 */
-	@Nullable Path dataDirectory(ProcessRole role, String application, ClusterCloser closer);
+	@Nullable Path dataDirectory(ProcessRole role, LocalData local, ClusterCloser closer);
 
 	/** Returns the server addresses that are known at startup. */
 	List<ServerAddress> seeds(ProcessRole role);
@@ -105,14 +106,13 @@ public interface ModeSetup {
 	/**
 	 * Creates what the core module needs for this mode, without starting anything.
 	 */
-	InstanceMode createMode(Supplier<InstanceMode> withServerList,
-			BiFunction<LogStore, EarlierTables, InstanceMode> withDatabase, ApplicationDatabase database,
-			ClusterCloser closer);
+	InstanceMode createMode(Supplier<InstanceMode> withServerList, Function<ClusterTables, InstanceMode> withDatabase,
+			ApplicationDatabase database, LocalData local, ClusterCloser closer);
 
 	/**
 	 * Logs mistakes in the properties and in the deployment. The {@code data} directory
 	 * is {@code null} if this instance has none.
 	 */
-	void warnOfMistakes(ProcessRole role, @Nullable Path data, DeploymentCheck deployment);
+	void warnOfMistakes(ProcessRole role, @Nullable Path data, LocalData local, DeploymentCheck deployment);
 
 }

@@ -3,19 +3,18 @@ package io.submarine.cluster.internal.setup;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
-import java.util.function.BiFunction;
+import java.util.function.Function;
 import java.util.function.Supplier;
 
-import io.submarine.cluster.ClusterStartException;
 import io.submarine.cluster.ServerAddress;
 import io.submarine.cluster.internal.check.DeploymentCheck;
 import io.submarine.cluster.internal.instance.InstanceMode;
 import io.submarine.cluster.internal.instance.ProcessRole;
 import io.submarine.cluster.internal.properties.ClusterName;
 import io.submarine.cluster.internal.properties.ClusterProperties;
+import io.submarine.cluster.internal.properties.DefaultAddress;
 import io.submarine.cluster.internal.properties.ServerAddresses;
-import io.submarine.cluster.internal.sqllog.EarlierTables;
-import io.submarine.cluster.internal.sqllog.LogStore;
+import io.submarine.cluster.internal.sqllog.ClusterTables;
 import io.submarine.cluster.internal.support.concurrent.Loggers;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -57,20 +56,9 @@ record ServerListSetup(ClusterName name, List<ServerAddress> servers, Environmen
 	}
 
 	@Override
-	public Path dataDirectory(ProcessRole role, String application, ClusterCloser closer) {
-		String property = this.name.addressProperty();
-		CloudPlatform platform = CloudPlatform.getActive(this.environment);
-		if (role.embedded() && platform != null && platform != CloudPlatform.NONE
-				&& !ServerAddresses.isSingleInstance(this.environment, property)) {
-			throw new ClusterStartException(
-					("%s is not set, but the application runs on the cloud platform %s, where it usually has several "
-							+ "instances. Each would have its own locks, jobs and data.")
-						.formatted(property, platform),
-					("Set %s to 'database:<name>' or to a server list. If there is never more than one instance, not "
-							+ "even during an update, set it to '%s'.")
-						.formatted(property, ServerAddresses.SINGLE_INSTANCE));
-		}
-		return DataDirectoryChoice.choose(this.name, role, this.properties, application, closer);
+	public Path dataDirectory(ProcessRole role, LocalData local, ClusterCloser closer) {
+		DefaultAddress.checkSingleInstance(this.name, this.environment);
+		return DataDirectoryChoice.choose(this.name, role, this.properties, local, closer);
 	}
 
 	@Override
@@ -79,14 +67,17 @@ record ServerListSetup(ClusterName name, List<ServerAddress> servers, Environmen
 	}
 
 	@Override
-	public InstanceMode createMode(Supplier<InstanceMode> withServerList,
-			BiFunction<LogStore, EarlierTables, InstanceMode> withDatabase, ApplicationDatabase database,
-			ClusterCloser closer) {
+	public InstanceMode createMode(Supplier<InstanceMode> withServerList, Function<ClusterTables, InstanceMode> withDatabase,
+			ApplicationDatabase database, LocalData local, ClusterCloser closer) {
 		return withServerList.get();
 	}
 
 	@Override
-	public void warnOfMistakes(ProcessRole role, @Nullable Path data, DeploymentCheck deployment) {
+	public void warnOfMistakes(ProcessRole role, @Nullable Path data, LocalData local, DeploymentCheck deployment) {
+		// The single instance on this machine may be the server of a client.
+		if (role.server()) {
+			local.warnOfUnusedData(data);
+		}
 		if (role.embedded()) {
 			return;
 		}

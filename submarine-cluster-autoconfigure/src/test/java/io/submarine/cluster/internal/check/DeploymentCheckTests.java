@@ -8,6 +8,8 @@ import java.util.List;
 import io.submarine.cluster.ServerAddress;
 import io.submarine.cluster.internal.instance.ProcessRole;
 import io.submarine.cluster.internal.properties.ClusterName;
+import io.submarine.cluster.internal.properties.ClusterProperties;
+import io.submarine.cluster.internal.setup.LocalData;
 import io.submarine.cluster.internal.setup.ModeSetup;
 import io.submarine.cluster.internal.setup.PropertyBinder;
 import org.junit.jupiter.api.BeforeEach;
@@ -103,9 +105,9 @@ class DeploymentCheckTests {
 		DeploymentCheck check = new DeploymentCheck(this.environment, new Container(this.root));
 		ServerAddress self = ServerAddress.parse("10.0.0.1");
 		ProcessRole role = new ProcessRole("submarine-server", List.of(self), self, "0.0.0.0", true, "test", false);
-		ModeSetup
-			.of(ClusterName.SUBMARINE, this.environment, PropertyBinder.bind(ClusterName.SUBMARINE, this.environment))
-			.warnOfMistakes(role, Path.of(data), check);
+		ClusterProperties properties = PropertyBinder.bind(ClusterName.SUBMARINE, this.environment);
+		LocalData local = new LocalData(ClusterName.SUBMARINE, this.environment, properties, List.of());
+		ModeSetup.of(ClusterName.SUBMARINE, this.environment, properties).warnOfMistakes(role, Path.of(data), local, check);
 		check.checkProbes();
 	}
 

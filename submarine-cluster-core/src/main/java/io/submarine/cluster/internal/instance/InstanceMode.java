@@ -12,8 +12,7 @@ import io.submarine.cluster.internal.server.replicated.JRaftClusterServer;
 import io.submarine.cluster.internal.server.replicated.ServerSettings;
 import io.submarine.cluster.internal.server.sql.LogServer;
 import io.submarine.cluster.internal.server.sql.LogSettings;
-import io.submarine.cluster.internal.sqllog.EarlierTables;
-import io.submarine.cluster.internal.sqllog.LogStore;
+import io.submarine.cluster.internal.sqllog.ClusterTables;
 import io.submarine.cluster.internal.stats.DatabaseView;
 import io.submarine.cluster.internal.stats.MonitoredServer;
 import io.submarine.cluster.internal.support.concurrent.DaemonThreads;
@@ -55,8 +54,8 @@ public record InstanceMode(@Nullable MonitoredServer server, @Nullable JRaftClus
 	}
 
 	/** Creates the database mode without accessing the database. */
-	public static InstanceMode withDatabase(LogSettings settings, LogStore store, EarlierTables earlier) {
-		LogServer server = new LogServer(settings, store, earlier, Scheduler.SYSTEM,
+	public static InstanceMode withDatabase(LogSettings settings, ClusterTables tables) {
+		LogServer server = new LogServer(settings, tables, Scheduler.SYSTEM,
 				() -> QuorumWait.pauseStartup("for the database"));
 		Consumer<Runnable> noEarlyStart = (start) -> {
 			// Starting the cluster creates beans such as the DataSource, which must not

@@ -8,6 +8,7 @@ import io.micrometer.core.instrument.Meter;
 import io.micrometer.core.instrument.Tag;
 import io.micrometer.core.instrument.config.MeterFilter;
 import io.submarine.cluster.internal.properties.ClusterName;
+import io.submarine.cluster.internal.properties.DefaultAddress;
 import io.submarine.cluster.internal.properties.ServerAddresses;
 
 import org.springframework.core.env.Environment;
@@ -27,11 +28,12 @@ public final class DeploymentTag implements MeterFilter {
 
 	public DeploymentTag(Environment environment, String application) {
 		for (ClusterName name : ClusterName.values()) {
+			String database = DefaultAddress.databaseName(name, environment);
 			String address = ServerAddresses.list(environment, name.addressProperty())
 				.stream()
 				.filter((entry) -> !entry.equalsIgnoreCase(ServerAddresses.SINGLE_INSTANCE))
 				.min(Comparator.naturalOrder())
-				.orElse(application);
+				.orElse((database != null) ? "database:" + database : application);
 			String stage = environment.getProperty(name.property("environment"));
 			this.tags.put(name.cluster(), Tag.of(KEY, StringUtils.hasText(stage) ? address + "/" + stage : address));
 		}

@@ -1,6 +1,7 @@
 package io.submarine.cluster.internal.actuator.metrics;
 
 import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
+import io.submarine.cluster.internal.properties.Deployed;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -28,6 +29,15 @@ class DeploymentTagTests {
 		addFilter(new MockEnvironment().withProperty("submarine.server.addr", address)
 			.withProperty("submarine.cluster.environment", environment));
 		assertThat(tagOf(METER, "cluster", "submarine-server")).isEqualTo(expected);
+	}
+
+	@Test
+	void defaultAddressHasTheSameValueAsTheExplicitOne() {
+		MockEnvironment environment = new MockEnvironment().withProperty("spring.application.name", "blog")
+			.withProperty("spring.datasource.url", "jdbc:postgresql://db/blog");
+		Deployed.mark(environment);
+		addFilter(environment);
+		assertThat(tagOf(METER, "cluster", "submarine-server")).isEqualTo("database:blog");
 	}
 
 	@Test

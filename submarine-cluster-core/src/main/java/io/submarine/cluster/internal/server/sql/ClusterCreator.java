@@ -1,5 +1,6 @@
 package io.submarine.cluster.internal.server.sql;
 
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.random.RandomGenerator;
 
@@ -10,6 +11,7 @@ import io.submarine.cluster.internal.protocol.CommandBatch;
 import io.submarine.cluster.internal.protocol.Configure;
 import io.submarine.cluster.internal.server.InitialState;
 import io.submarine.cluster.internal.server.storage.SnapshotFiles;
+import io.submarine.cluster.internal.server.storage.StoredServer;
 import io.submarine.cluster.internal.sqllog.LogStore;
 import io.submarine.cluster.internal.sqllog.RowId;
 import io.submarine.cluster.internal.state.ClusterState;
@@ -20,7 +22,8 @@ import io.submarine.cluster.internal.support.concurrent.Loggers;
 /**
  * Creates the log of a cluster that has none, from the tables of an earlier release, from
  * a backup, or empty. Only a starting instance does so. A running instance that finds no
- * log waits, because somebody may be restoring the database.
+ * log waits, because somebody may be restoring the database, and its
+ * {@link MissingDataSignal} keeps starting instances from creating a log meanwhile.
  *
  * @param context the settings and the tables
  */
@@ -32,9 +35,10 @@ record ClusterCreator(LogContext context) {
 	void createIfMissing() {
 		LogStore store = this.context.store();
 		if (store.firstIndex() != 0) {
-			this.context.earlier().requireTakenOver();
+			this.context.tables().earlier().requireTakenOver();
 			return;
 		}
+		this.context.tables().guard().checkCreation();
 		RandomGenerator random = this.context.scheduler().newRandom();
 		RowId first = new RowId(1, random.nextLong());
 		ClusterState state = initialState(random.nextLong(1, Long.MAX_VALUE));
@@ -42,7 +46,7 @@ record ClusterCreator(LogContext context) {
 				&& store.create(first.tag(), this.context.identity().writer())) {
 			logger.info("Created cluster '{}' in the database with {} entries", this.context.settings().displayName(),
 					state.entryCount());
-			this.context.earlier().requireTakenOver();
+			this.context.tables().earlier().requireTakenOver();
 		}
 	}
 
@@ -50,8 +54,11 @@ record ClusterCreator(LogContext context) {
 		LogSettings settings = this.context.settings();
 		Path file = settings.restoreFrom();
 		ClusterState backup = (file != null) ? readBackup(file, settings) : null;
-		ClusterState state = this.context.earlier().takeOver(backup);
+		ClusterState state = this.context.tables().earlier().takeOver(backup);
 		if (state == null) {
+			if (backup == null) {
+				this.context.tables().guard().checkEmptyCreation();
+			}
 			state = ((backup != null) ? backup : ClusterState.empty(settings.cluster(), DefaultLimits.limits()))
 				.restored(0, this.context.clock().wallMillis());
 		}
@@ -69,8 +76,11 @@ record ClusterCreator(LogContext context) {
 	}
 
 	private static ClusterState readBackup(Path file, LogSettings settings) {
+		// The directory of one of several servers may lack acknowledged writes.
+		boolean singleInstance = Files.isDirectory(file)
+				&& StoredServer.read(file).filter(StoredServer::wasAlone).isPresent();
 		return InitialState.readBackup(file, settings.cluster(), settings.displayName(),
-				new SnapshotFiles(settings.cluster(), settings.formatLevel()), true);
+				new SnapshotFiles(settings.cluster(), settings.formatLevel()), !singleInstance);
 	}
 
 }

@@ -18,8 +18,7 @@ import io.submarine.cluster.internal.protocol.LocalServer;
 import io.submarine.cluster.internal.server.Backup;
 import io.submarine.cluster.internal.server.Instrumentation;
 import io.submarine.cluster.internal.server.StateView;
-import io.submarine.cluster.internal.sqllog.EarlierTables;
-import io.submarine.cluster.internal.sqllog.LogStore;
+import io.submarine.cluster.internal.sqllog.ClusterTables;
 import io.submarine.cluster.internal.stats.DatabaseView;
 import io.submarine.cluster.internal.stats.MonitoredServer;
 import io.submarine.cluster.internal.stats.ReplicaView;
@@ -50,6 +49,8 @@ public final class LogServer implements MonitoredServer {
 
 	private final LogCalls calls;
 
+	private final MissingDataSignal signal;
+
 	private final Pool listenerThread;
 
 	/**
@@ -57,15 +58,16 @@ public final class LogServer implements MonitoredServer {
 	 * @param startupCheck called while the startup waits. It aborts the startup by
 	 * throwing
 	 */
-	public LogServer(LogSettings settings, LogStore store, EarlierTables earlier, Scheduler scheduler,
+	public LogServer(LogSettings settings, ClusterTables tables, Scheduler scheduler,
 			Runnable startupCheck) {
 		this.settings = settings;
 		this.identity = new Identity(settings, scheduler.newRandom());
 		this.listenerThread = scheduler.newPool("cluster-log-status-" + settings.cluster(), 1);
-		LogContext context = new LogContext(settings, store, earlier, this.identity, this.instrumentation, scheduler);
+		LogContext context = new LogContext(settings, tables, this.identity, this.instrumentation, scheduler);
 		this.lifecycle = new LogLifecycle(context, startupCheck, this::updateStatus);
 		this.status = new LogStatus(context, this.lifecycle::phase, new SerialExecutor(this.listenerThread));
 		this.calls = new LogCalls(this.lifecycle, this.status, this.identity);
+		this.signal = new MissingDataSignal(this.lifecycle, tables.guard());
 	}
 
 	private void updateStatus() {
@@ -84,6 +86,7 @@ public final class LogServer implements MonitoredServer {
 	public void start() {
 		this.lifecycle.prepare();
 		this.lifecycle.start();
+		this.signal.start();
 	}
 
 	@Override

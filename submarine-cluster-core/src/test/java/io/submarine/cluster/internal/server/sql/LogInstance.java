@@ -15,6 +15,8 @@ import io.submarine.cluster.internal.protocol.Connector;
 import io.submarine.cluster.internal.protocol.FormatLevel;
 import io.submarine.cluster.internal.protocol.Limits;
 import io.submarine.cluster.internal.server.write.GroupCommit;
+import io.submarine.cluster.internal.sqllog.ClusterTables;
+import io.submarine.cluster.internal.sqllog.CreationGuard;
 import io.submarine.cluster.internal.sqllog.EarlierTables;
 import io.submarine.cluster.internal.sqllog.InMemoryDatabase;
 import io.submarine.cluster.internal.state.ClusterState;
@@ -57,7 +59,7 @@ public final class LogInstance {
 				new LogSettings("test", "test", address, options.client ? host : null, options.limits,
 						options.heapBytes, GroupCommit.Limits.DEFAULT, 4 << 20, options.localReadsDuringOutage,
 						Duration.ofSeconds(10), null, options.formatLevel),
-				this.store, new NoEarlierTables(), this.scheduler, () -> {
+				new ClusterTables(this.store, new NoEarlierTables(), CreationGuard.NONE), this.scheduler, () -> {
 				});
 		this.client = new RoutedClusterClient(ClientSettings.of("test", host, List.of(new ServerAddress(host, 0))),
 				Connector.NONE, this.server.local(), this.scheduler);

@@ -1,0 +1,63 @@
+package io.submarine.cluster.internal.setup;
+
+import java.util.List;
+
+import io.submarine.cluster.ClusterStartException;
+import io.submarine.cluster.internal.jdbc.RestoreSignal;
+import io.submarine.cluster.internal.jdbc.StoredClusters;
+import io.submarine.cluster.internal.properties.ClusterName;
+import io.submarine.cluster.internal.sqllog.CreationGuard;
+
+/**
+ * Refuses a new cluster during a restore, beside the same cluster in another environment,
+ * and beside data on this machine.
+ * <p>
+ * The name in a cluster's rows records its environment. Only the creation is checked, so
+ * that all clusters that already share a database still open.
+ *
+ * @param rowKey the name in the rows, which consists of the cluster, the name after
+ * {@code database:} and an optional environment, separated by slashes
+ */
+record DatabaseCreationGuard(ClusterName name, String rowKey, RestoreSignal restore, StoredClusters stored,
+		LocalData local) implements CreationGuard {
+
+	@Override
+	public void checkCreation() {
+		this.restore.requireAbsent();
+		List<String> names = this.stored.names((key) -> withoutEnvironment(key).equalsIgnoreCase(withoutEnvironment(this.rowKey)));
+		// A cluster that is listed itself is being imported, or has just been created.
+		if (!names.isEmpty() && !names.contains(this.rowKey)) {
+			String other = names.getFirst();
+			throw new ClusterStartException(
+					("The database contains the cluster %s, but this instance is configured for %s. It would create "
+							+ "a second cluster with its own locks, jobs and data.")
+						.formatted(describe(other), describe(this.rowKey)),
+					("Correct %s, %s or the URL of the database. For a separate cluster, use another name after "
+							+ "'database:'. To give the existing cluster this instance's settings, wait until "
+							+ "submarine_outbox is empty, stop all instances, and change the column 'name' from '%s' "
+							+ "to '%s' in submarine_log and submarine_snapshot.")
+						.formatted(this.name.property("environment"), this.name.addressProperty(), other, this.rowKey));
+		}
+	}
+
+	private static String withoutEnvironment(String key) {
+		return key.replaceFirst("(?s)^([^/]*/[^/]*)/.*", "$1");
+	}
+
+	private static String describe(String key) {
+		String[] parts = key.split("/", 3);
+		return "'%s' %s".formatted(parts[1],
+				(parts.length > 2) ? "in the environment '%s'".formatted(parts[2]) : "without an environment");
+	}
+
+	@Override
+	public void checkEmptyCreation() {
+		this.local.checkNewDatabaseCluster();
+	}
+
+	@Override
+	public void signalMissingData() {
+		this.restore.send();
+	}
+
+}
