@@ -37,6 +37,7 @@ record TableSetup(String name, boolean createSchema) {
 	 * Returns whether tables were created.
 	 */
 	private boolean provide(Statements statements, LogSql sql) throws SQLException {
+		SupportedDatabases.checkProduct(statements, sql.schema);
 		if (statements.withConnection(Connection::isReadOnly)) {
 			throw SqlFailure.READ_ONLY.exception("the connection is in read-only mode");
 		}
@@ -44,9 +45,13 @@ record TableSetup(String name, boolean createSchema) {
 		if (statements.query("SELECT " + sql.replica, (row) -> row.getBoolean(1)).get(0)) {
 			throw SqlFailure.READ_ONLY.exception(LogSql.REPLICA_DETAIL);
 		}
+		SupportedDatabases.checkBinaryLog(statements, sql.schema);
 		boolean creates = this.createSchema && !sql.schema.isComplete(statements);
 		if (creates) {
 			sql.schema.create(statements, this.name);
+		}
+		if (this.createSchema) {
+			sql.schema.revokeWebAccess(statements);
 		}
 		sql.schema.checkWritable(statements);
 		// No cluster has an empty name, so this checks the privileges without a lock.
