@@ -23,7 +23,6 @@ import io.submarine.cluster.internal.protocol.FormatLevel;
 import io.submarine.cluster.internal.protocol.Limits;
 import io.submarine.cluster.internal.protocol.LockTrust;
 import io.submarine.cluster.internal.security.ConnectionSecurity;
-import io.submarine.cluster.internal.server.ClusterLimits;
 import io.submarine.cluster.internal.server.replicated.ServerSettings;
 import io.submarine.cluster.internal.server.sql.LogSettings;
 import io.submarine.cluster.internal.server.storage.SnapshotPolicy;
@@ -79,8 +78,7 @@ record EngineSettings(ClusterName name, ProcessRole role, ClusterProperties prop
 
 	private LogSettings log(String clientName) {
 		return checked(() -> new LogSettings(this.role.cluster(), this.setup.displayName(), self(),
-				this.role.server() ? null : clientName, ClusterLimits.ofThisProcess(limits()),
-				Runtime.getRuntime().maxMemory(), writes(),
+				this.role.server() ? null : clientName, limits(), Runtime.getRuntime().maxMemory(), writes(),
 				inHeap("topics.buffer-size", this.properties.topics().bufferSize()),
 				this.properties.onQuorumLoss() == OnQuorumLoss.DEGRADE, this.properties.startupTimeout(),
 				this.properties.restoreFrom(), FormatLevel.NEWEST));

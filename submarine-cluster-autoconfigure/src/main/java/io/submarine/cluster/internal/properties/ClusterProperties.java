@@ -199,16 +199,13 @@ public record ClusterProperties(@DefaultValue("true") boolean enabled, @DefaultV
 
 	/**
 	 * Retention limits of the change feed, from which watches and event listeners catch
-	 * up after they were disconnected. The values configured on the Raft leader apply to
-	 * the whole cluster.
+	 * up after they were disconnected. A change takes effect when all servers have it.
 	 *
 	 * @param maxItems Maximum number of changes and events that the change feed retains
-	 * so that disconnected watches and event listeners can catch up. The value configured
-	 * on the Raft leader applies to the whole cluster.
+	 * so that disconnected watches and event listeners can catch up. A change takes effect when all servers have it.
 	 * @param maxSize Maximum total size of the changes and events that the change feed
 	 * retains. Defaults to one sixteenth of the smallest maximum heap size among the
-	 * servers, up to 64MB. The value configured on the Raft leader applies to the whole
-	 * cluster.
+	 * servers, up to 64MB. A change takes effect when all servers have it.
 	 */
 	public record Feed(@DefaultValue("100000") long maxItems, @Nullable DataSize maxSize) {
 
@@ -288,8 +285,7 @@ public record ClusterProperties(@DefaultValue("true") boolean enabled, @DefaultV
 	}
 
 	/**
-	 * Limits of the key-value store. The values configured on the Raft leader apply to
-	 * the whole cluster.
+	 * Limits of the key-value store. A change takes effect when all servers have it.
 	 *
 	 * @param maxValueSize Maximum size of a single value in the key-value store. Cannot
 	 * be set higher than 1MB.
@@ -322,12 +318,10 @@ public record ClusterProperties(@DefaultValue("true") boolean enabled, @DefaultV
 	 *
 	 * @param maxSize Maximum amount of memory for the sessions of authenticated users.
 	 * When the limit is reached, sessions are evicted. Defaults to half of the maximum
-	 * store size, and is additional to it. The value configured on the Raft leader
-	 * applies to the whole cluster.
+	 * store size, and is additional to it. A change takes effect when all servers have it.
 	 * @param anonymousMaxSize Maximum amount of memory for sessions without an
 	 * authenticated user. When the limit is reached, sessions are evicted. Defaults to
-	 * half of the maximum store size, and is additional to it. The value configured on
-	 * the Raft leader applies to the whole cluster.
+	 * half of the maximum store size, and is additional to it. A change takes effect when all servers have it.
 	 */
 	public record Sessions(@Nullable DataSize maxSize, @Nullable DataSize anonymousMaxSize) {
 
@@ -338,8 +332,7 @@ public record ClusterProperties(@DefaultValue("true") boolean enabled, @DefaultV
 	 *
 	 * @param maxSize Maximum amount of memory for buckets. When the limit is reached,
 	 * buckets are evicted and only their consumption is retained. Defaults to one eighth
-	 * of the maximum store size, and is additional to it. The value configured on the
-	 * Raft leader applies to the whole cluster.
+	 * of the maximum store size, and is additional to it. A change takes effect when all servers have it.
 	 */
 	public record RateLimits(@Nullable DataSize maxSize) {
 

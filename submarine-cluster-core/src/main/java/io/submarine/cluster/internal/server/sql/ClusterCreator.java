@@ -64,7 +64,7 @@ record ClusterCreator(LogContext context) {
 		}
 		Configure.Builder configure = Configure.newBuilder().setHistory(history).setFormatLevel(settings.formatLevel());
 		if (!settings.isClient()) {
-			configure.setLimits(settings.limits());
+			configure.setLimits(this.context.identity().limits());
 		}
 		return ClusterStateMachine
 			.apply(state,

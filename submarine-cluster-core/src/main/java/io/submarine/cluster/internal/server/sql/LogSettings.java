@@ -17,7 +17,7 @@ import io.submarine.cluster.internal.server.write.GroupCommit;
  * @param self the preferred ID of this instance. Port 0 stands for any unique number
  * @param clientName the name of this instance if it is a client, or {@code null} if it is
  * a server
- * @param limits the limits that this instance's configuration and heap allow
+ * @param limits the configured limits, with 0 for a size that follows the heap
  * @param heapBytes the maximum heap size
  * @param writes the limits for queued writes
  * @param topicBufferBytes the capacity of the buffer for received topic messages
