@@ -225,7 +225,8 @@ final class ClusterFactory implements BeanFactoryInitializer<ListableBeanFactory
 			JRaftVersion.check(ClusterFactory.class.getClassLoader(), name, properties.untestedJraftVersion());
 		}
 		EngineSettings settings = new EngineSettings(name, processRole, properties, options(name), setup, this.context);
-		LocalData local = new LocalData(name, this.environment, properties, List.of(this.application, defaultApplicationName()));
+		LocalData local = new LocalData(name, this.environment, properties,
+				List.of(this.application, defaultApplicationName()));
 		// The closer works in reverse order. Add the data directory first so that it is
 		// released after the server has been closed.
 		Path data = processRole.server() ? setup.dataDirectory(processRole, local, this.closer) : null;

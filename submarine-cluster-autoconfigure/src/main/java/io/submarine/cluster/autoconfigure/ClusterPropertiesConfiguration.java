@@ -46,9 +46,9 @@ final class ClusterPropertiesConfiguration {
 	 * server list, such as '10.0.0.1, server-2.example.com:6061, [fd00::3]:6060', or a
 	 * name for database mode, such as 'database:shop'. The default port is 6060. With
 	 * 'single-instance', the application runs alone. If no cluster has addresses, that is
-	 * the default in development and tests. From a jar or on a cloud platform, the default
-	 * is database mode with the name of the application, and the property is required if
-	 * the application has no name or no supported database server.
+	 * the default in development and tests. From a jar or on a cloud platform, the
+	 * default is database mode with the name of the application, and the property is
+	 * required if the application has no name or no supported database server.
 	 */
 	@ConfigurationProperties("submarine.server")
 	record SubmarineServers(@DefaultValue List<String> addr) {

@@ -64,8 +64,9 @@ record EngineSettings(ClusterName name, ProcessRole role, ClusterProperties prop
 	 */
 	InstanceMode mode(@Nullable Path directory, String clientName, LocalData local, ClusterCloser closer) {
 		return this.setup.createMode(() -> withServerList(directory),
-				(tables) -> InstanceMode.withDatabase(log(clientName), new ClusterTables(
-						TestHooks.of(this.context).decorate(tables.store()), tables.earlier(), tables.guard())),
+				(tables) -> InstanceMode.withDatabase(log(clientName),
+						new ClusterTables(TestHooks.of(this.context).decorate(tables.store()), tables.earlier(),
+								tables.guard())),
 				new ApplicationDatabase(this.name, this.context.getBeanFactory(), this.context.getEnvironment(),
 						ClusterDataSource.class),
 				local, closer);

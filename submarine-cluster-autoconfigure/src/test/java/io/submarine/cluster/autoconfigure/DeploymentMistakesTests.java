@@ -178,8 +178,9 @@ class DeploymentMistakesTests {
 		instance("a", DATABASE).run((context) -> context.getBean(Cluster.class).metadata().put("key", "other"));
 		rename("submarine-server/other", "submarine-server/shop/production");
 		assertKept(instance("a", DATABASE, "submarine.cluster.environment=production"));
-		instance("a", DATABASE).run(
-				(context) -> assertThat(context.getBean(Cluster.class).metadata().get("key", String.class)).contains("other"));
+		instance("a", DATABASE)
+			.run((context) -> assertThat(context.getBean(Cluster.class).metadata().get("key", String.class))
+				.contains("other"));
 	}
 
 	private void rename(String from, String to) {

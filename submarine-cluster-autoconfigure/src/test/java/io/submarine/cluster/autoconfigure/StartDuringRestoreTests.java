@@ -73,8 +73,9 @@ class StartDuringRestoreTests {
 			assertThat(admin.queryForList("SELECT idx FROM submarine_log")).isEmpty();
 
 			admin.execute("INSERT INTO submarine_log SELECT * FROM dump");
-			instance.run((restarted) -> assertThat(restarted.getBean(Cluster.class).metadata().get("order", String.class))
-				.contains("paid"));
+			instance
+				.run((restarted) -> assertThat(restarted.getBean(Cluster.class).metadata().get("order", String.class))
+					.contains("paid"));
 			await().atMost(Duration.ofSeconds(30))
 				.ignoreExceptions()
 				.untilAsserted(() -> assertThat(cluster.metadata().get("order", String.class)).contains("paid"));

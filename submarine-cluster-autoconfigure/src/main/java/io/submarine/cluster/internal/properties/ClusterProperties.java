@@ -202,7 +202,8 @@ public record ClusterProperties(@DefaultValue("true") boolean enabled, @DefaultV
 	 * up after they were disconnected. A change takes effect when all servers have it.
 	 *
 	 * @param maxItems Maximum number of changes and events that the change feed retains
-	 * so that disconnected watches and event listeners can catch up. A change takes effect when all servers have it.
+	 * so that disconnected watches and event listeners can catch up. A change takes
+	 * effect when all servers have it.
 	 * @param maxSize Maximum total size of the changes and events that the change feed
 	 * retains. Defaults to one sixteenth of the smallest maximum heap size among the
 	 * servers, up to 64MB. A change takes effect when all servers have it.
@@ -318,10 +319,12 @@ public record ClusterProperties(@DefaultValue("true") boolean enabled, @DefaultV
 	 *
 	 * @param maxSize Maximum amount of memory for the sessions of authenticated users.
 	 * When the limit is reached, sessions are evicted. Defaults to half of the maximum
-	 * store size, and is additional to it. A change takes effect when all servers have it.
+	 * store size, and is additional to it. A change takes effect when all servers have
+	 * it.
 	 * @param anonymousMaxSize Maximum amount of memory for sessions without an
 	 * authenticated user. When the limit is reached, sessions are evicted. Defaults to
-	 * half of the maximum store size, and is additional to it. A change takes effect when all servers have it.
+	 * half of the maximum store size, and is additional to it. A change takes effect when
+	 * all servers have it.
 	 */
 	public record Sessions(@Nullable DataSize maxSize, @Nullable DataSize anonymousMaxSize) {
 
@@ -332,7 +335,8 @@ public record ClusterProperties(@DefaultValue("true") boolean enabled, @DefaultV
 	 *
 	 * @param maxSize Maximum amount of memory for buckets. When the limit is reached,
 	 * buckets are evicted and only their consumption is retained. Defaults to one eighth
-	 * of the maximum store size, and is additional to it. A change takes effect when all servers have it.
+	 * of the maximum store size, and is additional to it. A change takes effect when all
+	 * servers have it.
 	 */
 	public record RateLimits(@Nullable DataSize maxSize) {
 

@@ -4,8 +4,8 @@
  * but these classes are not.
  * <p>
  * {@code ClusterName} provides the property names of each of the two clusters, and
- * {@code ServerAddresses} parses their address properties. {@code DefaultAddress}
- * decides what a deployed application does without an address. Add a new record to
+ * {@code ServerAddresses} parses their address properties. {@code DefaultAddress} decides
+ * what a deployed application does without an address. Add a new record to
  * {@code internal.check.PropertyCheck}, which otherwise rejects its properties.
  * <p>
  * Each property and its default value are declared in exactly one record. The records do

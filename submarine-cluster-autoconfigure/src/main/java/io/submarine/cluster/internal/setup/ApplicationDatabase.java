@@ -89,8 +89,8 @@ public record ApplicationDatabase(ClusterName name, ConfigurableListableBeanFact
 
 	private ClusterStartException ambiguous(String candidates) {
 		return new ClusterStartException(
-				"%s selects database mode, but the cluster cannot choose between the DataSource beans %s."
-					.formatted(selector(), candidates),
+				"%s selects database mode, but the cluster cannot choose between the DataSource beans %s.".formatted(
+						selector(), candidates),
 				"Annotate exactly one DataSource bean with @ClusterDataSource.");
 	}
 

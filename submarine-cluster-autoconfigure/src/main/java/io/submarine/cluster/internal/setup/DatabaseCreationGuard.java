@@ -24,7 +24,8 @@ record DatabaseCreationGuard(ClusterName name, String rowKey, RestoreSignal rest
 	@Override
 	public void checkCreation() {
 		this.restore.requireAbsent();
-		List<String> names = this.stored.names((key) -> withoutEnvironment(key).equalsIgnoreCase(withoutEnvironment(this.rowKey)));
+		List<String> names = this.stored
+			.names((key) -> withoutEnvironment(key).equalsIgnoreCase(withoutEnvironment(this.rowKey)));
 		// A cluster that is listed itself is being imported, or has just been created.
 		if (!names.isEmpty() && !names.contains(this.rowKey)) {
 			String other = names.getFirst();

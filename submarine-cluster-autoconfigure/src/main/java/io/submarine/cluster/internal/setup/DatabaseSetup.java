@@ -91,8 +91,9 @@ public record DatabaseSetup(ClusterName name, String databaseName, Environment e
 	}
 
 	@Override
-	public InstanceMode createMode(Supplier<InstanceMode> withServerList, Function<ClusterTables, InstanceMode> withDatabase,
-			ApplicationDatabase database, LocalData local, ClusterCloser closer) {
+	public InstanceMode createMode(Supplier<InstanceMode> withServerList,
+			Function<ClusterTables, InstanceMode> withDatabase, ApplicationDatabase database, LocalData local,
+			ClusterCloser closer) {
 		boolean createSchema = this.properties.database()
 			.initializeSchema() == ClusterProperties.Database.InitializeSchema.ALWAYS;
 		JdbcLogStore store = new JdbcLogStore(rowKey(), createSchema, database::dataSource, database::runInitializers,
@@ -182,7 +183,10 @@ public record DatabaseSetup(ClusterName name, String databaseName, Environment e
 		return new DatabaseRoleResolver(this.name, new LocalAddresses());
 	}
 
-	/** Returns the first host in the URL of the DataSource, or {@code null} if there is none. */
+	/**
+	 * Returns the first host in the URL of the DataSource, or {@code null} if there is
+	 * none.
+	 */
 	static @Nullable String databaseHost(Environment environment) {
 		Matcher host = URL_HOST.matcher(DefaultAddress.databaseUrl(environment));
 		return host.lookingAt() ? host.group(1) : null;

@@ -104,7 +104,8 @@ public record LocalData(ClusterName name, Environment environment, ClusterProper
 	}
 
 	private String keepSingleInstance() {
-		return "To keep running a single instance with that data, set %s to '%s'. ".formatted(this.name.addressProperty(), ServerAddresses.SINGLE_INSTANCE);
+		return "To keep running a single instance with that data, set %s to '%s'. "
+			.formatted(this.name.addressProperty(), ServerAddresses.SINGLE_INSTANCE);
 	}
 
 	private void requireNone(List<StoredServer> found, String keep, String start) {

@@ -67,8 +67,9 @@ record ServerListSetup(ClusterName name, List<ServerAddress> servers, Environmen
 	}
 
 	@Override
-	public InstanceMode createMode(Supplier<InstanceMode> withServerList, Function<ClusterTables, InstanceMode> withDatabase,
-			ApplicationDatabase database, LocalData local, ClusterCloser closer) {
+	public InstanceMode createMode(Supplier<InstanceMode> withServerList,
+			Function<ClusterTables, InstanceMode> withDatabase, ApplicationDatabase database, LocalData local,
+			ClusterCloser closer) {
 		return withServerList.get();
 	}
 

@@ -11,8 +11,8 @@
  * describes the instance to the other members.
  * <p>
  * Three classes keep a mistake from creating a second or an empty cluster.
- * {@code properties.DefaultAddress} handles a missing address, {@code LocalData} finds data that
- * would be left behind, and {@code DatabaseCreationGuard} checks the database.
+ * {@code properties.DefaultAddress} handles a missing address, {@code LocalData} finds
+ * data that would be left behind, and {@code DatabaseCreationGuard} checks the database.
  * <p>
  * The setup runs during startup, and can block on DNS, files or the database. An invalid
  * configuration causes a {@code ClusterStartException}, which explains how to fix the

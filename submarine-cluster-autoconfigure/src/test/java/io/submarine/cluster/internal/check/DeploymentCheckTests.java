@@ -107,7 +107,8 @@ class DeploymentCheckTests {
 		ProcessRole role = new ProcessRole("submarine-server", List.of(self), self, "0.0.0.0", true, "test", false);
 		ClusterProperties properties = PropertyBinder.bind(ClusterName.SUBMARINE, this.environment);
 		LocalData local = new LocalData(ClusterName.SUBMARINE, this.environment, properties, List.of());
-		ModeSetup.of(ClusterName.SUBMARINE, this.environment, properties).warnOfMistakes(role, Path.of(data), local, check);
+		ModeSetup.of(ClusterName.SUBMARINE, this.environment, properties)
+			.warnOfMistakes(role, Path.of(data), local, check);
 		check.checkProbes();
 	}
 

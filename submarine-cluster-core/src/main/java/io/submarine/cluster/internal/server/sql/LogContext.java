@@ -15,8 +15,8 @@ import io.submarine.cluster.internal.support.concurrent.Scheduler;
  * @param instrumentation the receiver of measurements
  * @param scheduler the source of the time and of random numbers
  */
-record LogContext(LogSettings settings, ClusterTables tables, Identity identity,
-		Instrumentation instrumentation, Scheduler scheduler) {
+record LogContext(LogSettings settings, ClusterTables tables, Identity identity, Instrumentation instrumentation,
+		Scheduler scheduler) {
 
 	LogStore store() {
 		return this.tables.store();

@@ -58,8 +58,7 @@ public final class LogServer implements MonitoredServer {
 	 * @param startupCheck called while the startup waits. It aborts the startup by
 	 * throwing
 	 */
-	public LogServer(LogSettings settings, ClusterTables tables, Scheduler scheduler,
-			Runnable startupCheck) {
+	public LogServer(LogSettings settings, ClusterTables tables, Scheduler scheduler, Runnable startupCheck) {
 		this.settings = settings;
 		this.identity = new Identity(settings, scheduler.newRandom());
 		this.listenerThread = scheduler.newPool("cluster-log-status-" + settings.cluster(), 1);
