@@ -4,11 +4,8 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
-import java.util.Base64;
-import java.util.Collections;
 import java.util.List;
 import java.util.Locale;
-import java.util.Map;
 
 import javax.sql.DataSource;
 
@@ -21,11 +18,9 @@ import io.submarine.cluster.internal.state.SnapshotReader;
 import io.submarine.cluster.internal.task.OldJobs;
 import io.submarine.cluster.internal.task.TaskViews;
 import io.submarine.cluster.job.JobInfo;
-import tools.jackson.core.type.TypeReference;
-import tools.jackson.databind.json.JsonMapper;
+import io.submarine.cluster.testing.RecordedTables;
 
 import org.springframework.core.io.FileSystemResource;
-import org.springframework.jdbc.core.JdbcTemplate;
 import org.springframework.jdbc.datasource.init.ResourceDatabasePopulator;
 
 import static org.assertj.core.api.Assertions.assertThat;
@@ -57,15 +52,7 @@ enum EarlierRelease {
 	void createTables(DataSource database, String platform) {
 		new ResourceDatabasePopulator(new FileSystemResource(file(DATABASE, "schema-" + platform + ".sql")))
 			.execute(database);
-		Map<String, List<Map<String, Object>>> tables = JsonMapper.shared()
-			.readValue(file(DATABASE, "tables.json"), new TypeReference<>() {
-			});
-		tables.forEach((table, rows) -> rows.forEach((row) -> {
-			row.computeIfPresent("content", (column, text) -> Base64.getDecoder().decode((String) text));
-			new JdbcTemplate(database).update("INSERT INTO %s (%s) VALUES (%s)".formatted(table,
-					String.join(", ", row.keySet()), String.join(", ", Collections.nCopies(row.size(), "?"))),
-					row.values().toArray());
-		}));
+		RecordedTables.insert(file(DATABASE, "tables.json"), database);
 	}
 
 	/** Compares the entries and the jobs with what the release itself has reported. */
