@@ -36,6 +36,9 @@ class ServerTagTests {
 			"org.springframework.boot.autoconfigure.EnableAutoConfiguration",
 			"org.springframework.boot.autoconfigure.SpringBootApplication");
 
+	/** Any change can make stored data unreadable, so the quick build must open it. */
+	private static final String STORED_DATA = "io.submarine.cluster.upgrade.RecordedReleaseTests";
+
 	private static final JavaClasses TESTS = ArchitectureTests.importModulesOf(NotApplied.class, ServerTagTests.class);
 
 	@Test
@@ -48,7 +51,8 @@ class ServerTagTests {
 			.filter((type) -> startsServer(type) && !isTagged(type))
 			.map(JavaClass::getName)
 			.toList();
-		assertThat(untagged).as("Test classes that start a server or open a port, and need @Tag(\"server\")").isEmpty();
+		assertThat(untagged).as("Test classes that start a server or open a port without @Tag(\"server\")")
+			.containsExactly(STORED_DATA);
 	}
 
 	@Test
