@@ -206,6 +206,19 @@ class ClusterProxyManagerTests {
 	}
 
 	@Test
+	void delayedWriteDoesNotOverwriteABucketThatWasEvictedAndCreatedAgain() {
+		useQuota(8_000);
+		take(this.manager, "alice", limit(5), 1);
+		// The slow instance reads the bucket after 200 ms, and writes it after 600 ms.
+		List<CompletableFuture<Boolean>> slow = consume(instance(200).withoutFallback(), 1, 5);
+		this.scheduler.advance(Duration.ofMillis(201));
+		flood(this.manager, limit(5), 25);
+		assertThat(take(this.manager, "alice", limit(5), 5)).isEqualTo(4);
+		assertThat(allowed(slow)).isZero();
+		assertThat(take(this.manager, "alice", limit(5), 5)).isZero();
+	}
+
+	@Test
 	void evictedBucketKeepsRefillingEachOfItsLimits() {
 		useQuota(20_000);
 		BucketConfiguration limits = BucketConfiguration.builder()
