@@ -63,7 +63,7 @@ class DatabaseUpgradeTests {
 		String note = old.createNote();
 
 		assertThat(this.builds.start(this.database).awaitFailure())
-			.contains("Stop all instances of the earlier release gracefully");
+			.contains("Stop all instances of the earlier release");
 		assertThat(old.call("count")).containsExactly("42");
 
 		String content = old.get(note);
@@ -86,12 +86,30 @@ class DatabaseUpgradeTests {
 			instance.stop();
 		}
 		deleteAllRows();
-		assertThat(this.builds.start(release, restoring(laterBackup)).awaitFailure()).contains("format level 2");
+		assertThat(this.builds.start(release, restoring(laterBackup)).awaitFailure()).contains("format level 3");
 		deleteAllRows();
 		Instance rolledBack = this.builds.start(release, restoring(earlierBackup));
 		assertThat(rolledBack.call("data")).isEqualTo(data);
 		assertThat(rolledBack.call("count")).containsExactly("43");
 		assertThat(rolledBack.get(note)).isEqualTo(content);
+	}
+
+	@Test
+	void earlierReleaseThatResumesOrStartsAfterTheUpgradeFailsAndDamagesNothing() throws Exception {
+		Instance frozen = this.builds.start(ReleasedJar.newest(), this.database);
+		frozen.call("fill");
+		List<String> data = frozen.call("data");
+		frozen.pause();
+		Instance upgraded = this.builds.start(this.database);
+		assertThat(upgraded.call("data")).isEqualTo(data);
+		assertThat(upgraded.log()).contains("now uses format level 3");
+
+		frozen.resume();
+		frozen.awaitLogged("format level 3, which requires a newer release");
+		assertThat(frozen.rollBack(ReleasedJar.newest()).awaitFailure())
+			.contains("format level 3, which requires a newer release");
+		assertThat(upgraded.call("data")).isEqualTo(data);
+		assertThat(upgraded.call("count")).containsExactly("42");
 	}
 
 	private List<String> restoring(Path backup) {
@@ -101,8 +119,9 @@ class DatabaseUpgradeTests {
 	private void deleteAllRows() throws SQLException {
 		try (Connection connection = DriverManager.getConnection(this.url);
 				Statement statement = connection.createStatement()) {
-			statement.execute("TRUNCATE submarine_head, submarine_log, submarine_snapshot, submarine_outbox, "
-					+ "submarine_cluster, submarine_instance, submarine_backup");
+			statement.execute("""
+					DO $$ BEGIN EXECUTE (SELECT 'TRUNCATE ' || string_agg(tablename, ', ')
+					FROM pg_tables WHERE tablename LIKE 'submarine%'); END $$""");
 		}
 	}
 

@@ -502,20 +502,6 @@ public final class ClusterProcesses implements BeforeEachCallback, AfterEachCall
 	}
 
 	/**
-	 * Kills a server, and starts a Boot application with its address and files.
-	 * @param server its number
-	 * @param application the command, without the properties of the cluster
-	 */
-	public void launch(int server, List<String> application) {
-		kill(server);
-		List<String> command = new ArrayList<>(application);
-		command
-			.addAll(List.of("--submarine.server.addr=" + addressList(), "--submarine.cluster.self=" + address(server),
-					"--submarine.cluster.data-dir=" + dataDirectory(server), NO_AUTHENTICATION));
-		this.processes.set(server, OwnedProcess.start(command, this.folder.path(), logFile(server)));
-	}
-
-	/**
 	 * The status that a server reports.
 	 * @param server its number
 	 * @return its status; empty if it does not answer

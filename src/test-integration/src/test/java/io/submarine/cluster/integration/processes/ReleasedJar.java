@@ -31,9 +31,9 @@ public record ReleasedJar(Path path) {
 		return Stream.of(System.getProperty(PROPERTY).split(",", -1)).map(Path::of).map(ReleasedJar::new).toList();
 	}
 
-	/** Returns the command that runs the released sample. */
-	public List<String> sample() {
-		return Stream.concat(Jvm.java().stream(), Stream.of("-jar", this.path.toString(), "--server.port=0")).toList();
+	/** Returns the last release that the system property names. */
+	public static ReleasedJar newest() {
+		return all().getLast();
 	}
 
 	@Override

@@ -28,7 +28,7 @@ import static org.awaitility.Awaitility.await;
 /**
  * Runs the sample application of this build or of an earlier release with
  * {@link StoredDataMain}, and with Spring Session, which the sample itself lacks. Every
- * instance starts with an empty disk.
+ * new instance has an empty disk.
  */
 public final class SampleBuilds implements BeforeEachCallback, AfterEachCallback {
 
@@ -75,20 +75,23 @@ public final class SampleBuilds implements BeforeEachCallback, AfterEachCallback
 	}
 
 	private Instance start(Path jar, List<String> mode, List<String> properties) throws IOException {
+		Path home = Files.createDirectory(this.folder.path().resolve("instance-" + this.processes.size()));
+		return start(jar, home, Stream.concat(mode.stream(), properties.stream()).toList());
+	}
+
+	private Instance start(Path jar, Path home, List<String> properties) throws IOException {
 		String name = "instance-" + this.processes.size();
-		Path home = Files.createDirectory(this.folder.path().resolve(name));
 		int port = FreePorts.next();
 		List<String> command = new ArrayList<>(Jvm.java());
 		command.addAll(List.of("-cp", classPath(jar), StoredDataMain.class.getName(), "--server.port=" + port,
 				"--submarine.cluster.data-dir=data", "--sample.login=none",
 				"--management.endpoint.clusterbackup.access=read-only",
 				"--management.endpoint.cluster.access=unrestricted"));
-		command.addAll(mode);
 		command.addAll(properties);
 		Path log = this.folder.path().resolve(name + ".log");
 		OwnedProcess process = OwnedProcess.start(command, home, log);
 		this.processes.add(process);
-		return new Instance(process, home, log, port);
+		return new Instance(process, home, properties, log, port);
 	}
 
 	private String classPath(Path jar) throws IOException {
@@ -114,13 +117,16 @@ public final class SampleBuilds implements BeforeEachCallback, AfterEachCallback
 
 		private final Path home;
 
+		private final List<String> properties;
+
 		private final Path log;
 
 		private final int port;
 
-		private Instance(OwnedProcess process, Path home, Path log, int port) {
+		private Instance(OwnedProcess process, Path home, List<String> properties, Path log, int port) {
 			this.process = process;
 			this.home = home;
+			this.properties = properties;
 			this.log = log;
 			this.port = port;
 		}
@@ -176,6 +182,30 @@ public final class SampleBuilds implements BeforeEachCallback, AfterEachCallback
 
 		public void kill() {
 			this.process.kill();
+		}
+
+		public void pause() {
+			this.process.pause();
+		}
+
+		public void resume() {
+			this.process.resume();
+		}
+
+		/** Kills the instance if it is running, and starts this build on its disk. */
+		public Instance upgrade() throws IOException {
+			kill();
+			return start(SampleJar.BUILT, this.home, this.properties);
+		}
+
+		/** Kills the instance if it is running, and starts a release on its disk. */
+		public Instance rollBack(ReleasedJar release) throws IOException {
+			kill();
+			return start(release.path(), this.home, this.properties);
+		}
+
+		public void awaitLogged(String... parts) {
+			await().atMost(LIMIT).untilAsserted(() -> assertThat(log()).contains(parts));
 		}
 
 		/** Waits until the startup has failed, and returns the log. */

@@ -14,16 +14,12 @@ import java.util.List;
 import io.submarine.cluster.Cluster;
 import io.submarine.cluster.job.JobInfo;
 import io.submarine.cluster.job.JobRun;
-import io.submarine.cluster.lock.ClusterLock;
 import io.submarine.cluster.session.ClusterSessionRepository;
 
 import org.springframework.boot.SpringApplication;
-import org.springframework.boot.autoconfigure.condition.ConditionalOnBooleanProperty;
 import org.springframework.context.ConfigurableApplicationContext;
-import org.springframework.scheduling.annotation.Scheduled;
 import org.springframework.session.FindByIndexNameSessionRepository;
 import org.springframework.session.Session;
-import org.springframework.stereotype.Component;
 
 /**
  * Runs the sample application of any release, and stores or describes each kind of data
@@ -32,9 +28,6 @@ import org.springframework.stereotype.Component;
  * text file of that name.
  */
 public final class StoredDataMain {
-
-	/** Printed by a cron job, followed by the scheduled time. */
-	public static final String TICK = "tick for ";
 
 	private static final String JOB = "submarine-workbench/trashCleaner.deleteOldNotes";
 
@@ -48,8 +41,8 @@ public final class StoredDataMain {
 	}
 
 	public static void main(String[] args) throws Exception {
-		StoredDataMain main = new StoredDataMain(SpringApplication
-			.run(new Class<?>[] { Class.forName("io.submarine.sample.SampleApplication"), Ticker.class }, args));
+		StoredDataMain main = new StoredDataMain(
+				SpringApplication.run(Class.forName("io.submarine.sample.SampleApplication"), args));
 		BufferedReader input = new BufferedReader(new InputStreamReader(System.in, StandardCharsets.UTF_8));
 		try {
 			for (String command = input.readLine(); command != null; command = input.readLine()) {
@@ -119,30 +112,6 @@ public final class StoredDataMain {
 			.stream()
 			.map((session) -> "%s language %s".formatted(session.getId(), session.getAttribute("language")))
 			.toList();
-	}
-
-	@Component("ticker")
-	@ConditionalOnBooleanProperty("ticker")
-	static class Ticker {
-
-		private final Cluster cluster;
-
-		Ticker(Cluster cluster) {
-			this.cluster = cluster;
-		}
-
-		@Scheduled(cron = "* * * * * *", scheduler = "clusterScheduler")
-		void tick() {
-			long token = ClusterLock.current().orElseThrow().token();
-			this.cluster.jobs()
-				.find("submarine-workbench/ticker.tick")
-				.orElseThrow()
-				.history()
-				.stream()
-				.filter((run) -> run.token() == token)
-				.forEach((run) -> System.out.println(TICK + run.planned() + "."));
-		}
-
 	}
 
 }
