@@ -53,11 +53,6 @@ public final class ClusterLimits {
 		return heapBytes / HEAP_PER_STORE;
 	}
 
-	/** Returns the limits that this JVM would choose if it were the only server. */
-	public static Limits ofThisProcess(Limits configured) {
-		return wanted(configured, storeShare());
-	}
-
 	/**
 	 * Returns the limits that a server would choose if it were alone. Every quota is set,
 	 * so that it returns to its default when its property is removed.

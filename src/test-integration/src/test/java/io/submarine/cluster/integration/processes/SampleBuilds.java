@@ -159,10 +159,6 @@ public final class SampleBuilds implements BeforeEachCallback, AfterEachCallback
 					send("GET", "/actuator/clusterbackup/" + ClusterProcesses.CLUSTER, ""));
 		}
 
-		public void takeSnapshot() throws IOException, InterruptedException {
-			send("POST", "/actuator/cluster/" + ClusterProcesses.CLUSTER + "/snapshot", "{}");
-		}
-
 		private byte[] send(String method, String path, String body) throws IOException, InterruptedException {
 			HttpResponse<byte[]> response = SampleBuilds.this.http
 				.send(HttpRequest.newBuilder(URI.create("http://127.0.0.1:" + this.port + path))
@@ -212,10 +208,6 @@ public final class SampleBuilds implements BeforeEachCallback, AfterEachCallback
 		public String awaitFailure() {
 			assertThat(this.process.awaitEnd(LIMIT)).as(this::log).hasValue(1);
 			return log();
-		}
-
-		public Path dataDirectory() {
-			return this.home.resolve("data").resolve(ClusterProcesses.CLUSTER);
 		}
 
 		public String log() {
