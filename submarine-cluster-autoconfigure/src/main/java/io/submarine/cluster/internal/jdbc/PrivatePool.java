@@ -391,9 +391,8 @@ final class PrivatePool implements ConnectionSource {
 				// cancellation, which a frozen server never sends.
 				properties.setProperty("cancelSignalTimeout", "1");
 				// The driver ignores the JVM-wide login timeout, and would wait forever.
-				// The
-				// AWS wrapper reads this property as milliseconds, and shares it with the
-				// connections that monitor the database for the application.
+				// The AWS wrapper reads this property as milliseconds, and shares it with
+				// the connections that monitor the database for the application.
 				if (!url.contains(":aws-wrapper:")) {
 					properties.setProperty("socketTimeout",
 							Long.toString(Math.max(LOGIN_MILLIS, getConnectionTimeout()) / 1000));

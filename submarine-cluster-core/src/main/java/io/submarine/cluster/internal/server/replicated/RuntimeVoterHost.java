@@ -66,8 +66,7 @@ record RuntimeVoterHost(ServerContext context, ServerAddress address, RaftNode n
 	public Store store() {
 		ClusterState state = this.replica.state();
 		// The servers of a restored cluster have yet to choose the limits, so only the
-		// data
-		// must fit.
+		// data must fit.
 		long limit = state.limits().getMaxStoreBytes();
 		long neededBytes = (state.history() != 0) ? limit
 				: Math.min(state.storeBytes() + state.transientBytes(), limit);
