@@ -28,6 +28,19 @@ public final class MySqlServer implements DatabaseServer {
 	 * @param product the product, which must be installed
 	 */
 	public MySqlServer(Product product) {
+		this(product, "", "--innodb-flush-log-at-trx-commit=2 --sync-binlog=0");
+	}
+
+	/**
+	 * Starts a server whose commits wait for a slow disk.
+	 * @param product the product, which must be installed
+	 * @param flushes the control of the delay
+	 */
+	public MySqlServer(Product product, SlowFlushes flushes) {
+		this(product, flushes.preload(), "--innodb-flush-log-at-trx-commit=1 --sync-binlog=1");
+	}
+
+	private MySqlServer(Product product, String variables, String options) {
 		this.product = product;
 		this.script = new ServerScript(
 				"""
@@ -38,14 +51,23 @@ public final class MySqlServer implements DatabaseServer {
 						CREATE USER IF NOT EXISTS test IDENTIFIED BY '%s';
 						GRANT ALL ON *.* TO test WITH GRANT OPTION;
 						END
-						exec "$server" "$@" --bind-address=127.0.0.1 --port=%s --socket="$PWD/socket" --init-file="$PWD/init.sql" \
-							--skip-name-resolve --log-bin=binlog --server-id=1 --sync-binlog=0 --max-allowed-packet=16M --loose-mysqlx=OFF
+						exec env %s "$server" "$@" --bind-address=127.0.0.1 --port=%s --socket="$PWD/socket" --init-file="$PWD/init.sql" \
+							--skip-name-resolve --log-bin=binlog --server-id=1 %s --max-allowed-packet=16M --loose-mysqlx=OFF
 						"""
 					.formatted(product.program().orElseThrow(),
 							(product == Product.MYSQL) ? "\"$server\" \"$@\" --initialize-insecure"
 									: "mariadb-install-db \"$@\" --skip-test-db",
-							this.password, this.port),
+							this.password, variables, this.port, options),
 				url("mysql"));
+	}
+
+	/**
+	 * Starts a server that has no binary log, as MariaDB does by default.
+	 * @param product the product, which must be installed
+	 * @return the running server
+	 */
+	public static MySqlServer withoutBinaryLog(Product product) {
+		return new MySqlServer(product, "", "--innodb-flush-log-at-trx-commit=2 --skip-log-bin");
 	}
 
 	@Override

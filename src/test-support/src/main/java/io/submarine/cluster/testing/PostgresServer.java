@@ -30,14 +30,18 @@ public final class PostgresServer implements DatabaseServer {
 
 	private final boolean fsync;
 
+	/** The shell's assignments for the environment of the server. */
+	private final String variables;
+
 	private final AtomicInteger databases = new AtomicInteger();
 
 	private final ServerShell shell;
 
-	private PostgresServer(Path programs, String password, boolean fsync, String createData) {
+	private PostgresServer(Path programs, String password, boolean fsync, String variables, String createData) {
 		this.programs = programs;
 		this.password = password;
 		this.fsync = fsync;
+		this.variables = variables;
 		this.shell = openShell(signal("CONT") + "; " + CRASH);
 		this.shell.run("bin='%s'; export PGHOST=127.0.0.1 PGUSER=test PGPASSWORD=%s".formatted(programs, password));
 		this.shell.run(createData);
@@ -100,13 +104,25 @@ public final class PostgresServer implements DatabaseServer {
 	 * @return the server, which runs until it is closed or the JVM exits
 	 */
 	public static PostgresServer start(boolean fsync) {
-		return start(programs().orElseThrow(() -> new IllegalStateException(
-				"PostgreSQL is not installed. Install the package 'postgresql', or add its programs to the PATH.")),
-				fsync);
+		return start(requirePrograms(), fsync, "");
 	}
 
-	private static PostgresServer start(Path programs, boolean fsync) {
-		return new PostgresServer(programs, UUID.randomUUID().toString(), fsync, """
+	/**
+	 * Starts a server whose commits wait for a slow disk, as those of its standbys do.
+	 * @param flushes the control of the delay
+	 * @return the server, which runs until it is closed or the JVM exits
+	 */
+	public static PostgresServer start(SlowFlushes flushes) {
+		return start(requirePrograms(), true, flushes.preload());
+	}
+
+	private static Path requirePrograms() {
+		return programs().orElseThrow(() -> new IllegalStateException(
+				"PostgreSQL is not installed. Install the package 'postgresql', or add its programs to the PATH."));
+	}
+
+	private static PostgresServer start(Path programs, boolean fsync, String variables) {
+		return new PostgresServer(programs, UUID.randomUUID().toString(), fsync, variables, """
 				echo "$PGPASSWORD" > password
 				"$bin/initdb" -D data -U test --pwfile=password -A scram-sha-256 -E UTF8 --locale=C --no-sync
 				""");
@@ -125,7 +141,7 @@ public final class PostgresServer implements DatabaseServer {
 				echo "wal_retrieve_retry_interval = 500ms" >> data/postgresql.conf
 				"$bin/pg_ctl" reload -D data
 				""");
-		return new PostgresServer(this.programs, this.password, this.fsync,
+		return new PostgresServer(this.programs, this.password, this.fsync, this.variables,
 				"\"$bin/pg_basebackup\" -D data --write-recovery-conf --checkpoint=fast --no-sync -p " + this.port);
 	}
 
@@ -161,9 +177,9 @@ public final class PostgresServer implements DatabaseServer {
 	@Override
 	public void restart() {
 		this.shell.run("""
-				"$bin/pg_ctl" start -D data -w -l server.log -o "-h 127.0.0.1 -p %s -k '' -c fsync=%s" ||
+				%s "$bin/pg_ctl" start -D data -w -l server.log -o "-h 127.0.0.1 -p %s -k '' -c fsync=%s" ||
 					{ cat server.log; false; }
-				""".formatted(this.port, this.fsync));
+				""".formatted(this.variables, this.port, this.fsync));
 	}
 
 	@Override
@@ -208,7 +224,7 @@ public final class PostgresServer implements DatabaseServer {
 		 * @return the server, which runs until it is closed or the JVM exits
 		 */
 		public PostgresServer start() {
-			return PostgresServer.start(directory().orElseThrow(), false);
+			return PostgresServer.start(directory().orElseThrow(), false, "");
 		}
 
 		private Optional<Path> directory() {

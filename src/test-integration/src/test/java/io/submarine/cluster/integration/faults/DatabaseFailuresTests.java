@@ -7,6 +7,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Queue;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentLinkedQueue;
 
 import com.zaxxer.hikari.HikariDataSource;
@@ -21,14 +22,15 @@ import io.submarine.cluster.integration.processes.DatabaseDeployment;
 import io.submarine.cluster.integration.processes.DatabaseDeployment.Instance;
 import io.submarine.cluster.integration.processes.DatabaseInstanceMain;
 import io.submarine.cluster.integration.processes.OrderJob;
-import io.submarine.cluster.integration.processes.TcpProxy;
-import io.submarine.cluster.integration.processes.TcpProxy.State;
 import io.submarine.cluster.lock.ClusterLock;
 import io.submarine.cluster.metadata.ClusterMetadataTemplate;
 import io.submarine.cluster.metadata.MetadataChange;
 import io.submarine.cluster.metadata.WatchListener;
 import io.submarine.cluster.metadata.WatchOptions;
 import io.submarine.cluster.testing.PostgresServer;
+import io.submarine.cluster.testing.TcpProxy;
+import io.submarine.cluster.testing.TcpProxy.Latency;
+import io.submarine.cluster.testing.TcpProxy.State;
 import org.assertj.core.api.ThrowableAssert.ThrowingCallable;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.AfterEach;
@@ -240,23 +242,20 @@ class DatabaseFailuresTests {
 	}
 
 	@Test
-	void onlyAStartingInstanceReplacesALostLog() {
+	void lostLogIsReplacedOnlyAfterAllInstancesHaveStopped() {
 		Cluster running = start(this.url);
 		running.metadata().put("key", "dropped");
 		long token = running.locks().acquire("lock").token();
 		this.admin.execute("DELETE FROM submarine_log");
-		assertCallsFail(running, "Restore the tables, or start an instance");
+		assertCallsFail(running, "Restore the tables");
 		assertThat(this.admin.queryForObject("SELECT COUNT(*) FROM submarine_log", Long.class)).isZero();
 		dropTables();
 		assertCallsFail(running, "A table or function of the cluster does not exist");
+		this.contexts.getFirst().close();
 
 		Cluster started = start(this.url);
 
-		awaitAvailable(running);
-		assertThat(this.output).contains(DATA_LOSS);
-		assertThat(running.metadata().get("key", String.class)).isEmpty();
-		running.metadata().put("key", "new");
-		assertThat(started.metadata().get("key", String.class)).contains("new");
+		assertThat(started.metadata().get("key", String.class)).isEmpty();
 		assertThat(started.locks().acquire("lock").token()).isGreaterThan(token);
 	}
 

@@ -11,6 +11,12 @@ enum Fault {
 	/** Some instances are frozen. */
 	PAUSE(Trait.ESSENTIAL, Trait.LASTS),
 
+	/**
+	 * To the database, some instances appear frozen between two of their messages, often
+	 * in the middle of a statement.
+	 */
+	FREEZE_BETWEEN_MESSAGES(Trait.ESSENTIAL, Trait.DATABASE, Trait.LASTS),
+
 	/** All instances are killed and replaced at once. */
 	ALL_MACHINES_LOST(Trait.ESSENTIAL),
 

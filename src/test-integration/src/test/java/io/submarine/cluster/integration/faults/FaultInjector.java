@@ -11,16 +11,17 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Random;
 import java.util.Set;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.Stream;
 
 import io.submarine.cluster.integration.faults.Fault.Trait;
 import io.submarine.cluster.integration.processes.DatabaseDeployment;
 import io.submarine.cluster.integration.processes.DatabaseDeployment.Instance;
 import io.submarine.cluster.integration.processes.OwnedProcess;
-import io.submarine.cluster.integration.processes.TcpProxy;
-import io.submarine.cluster.integration.processes.TcpProxy.Latency;
-import io.submarine.cluster.integration.processes.TcpProxy.State;
 import io.submarine.cluster.testing.DatabaseServer;
+import io.submarine.cluster.testing.TcpProxy;
+import io.submarine.cluster.testing.TcpProxy.Latency;
+import io.submarine.cluster.testing.TcpProxy.State;
 
 import static io.submarine.cluster.integration.processes.DatabaseDeployment.await;
 import static org.assertj.core.api.Assertions.assertThat;
@@ -33,6 +34,9 @@ final class FaultInjector {
 
 	/** The heartbeat timeout, which is short so that many faults outlast it. */
 	static final Duration LEASE = Duration.ofSeconds(5);
+
+	/** The latency between each instance and the database while there is no fault. */
+	private static final Latency DISTANCE = Latency.perRoundTrip(Duration.ofMillis(3));
 
 	private static final Duration SHUTDOWN_LIMIT = Duration.ofMinutes(2);
 
@@ -109,6 +113,7 @@ final class FaultInjector {
 		return switch (fault) {
 			case CRASH -> crash(someInstances());
 			case PAUSE -> pause(someInstances());
+			case FREEZE_BETWEEN_MESSAGES -> freezeBetweenMessages();
 			case ALL_MACHINES_LOST -> loseAllMachines();
 			case ROLLING_UPDATE -> rollOut(true);
 			case ROLLOUT_WITHOUT_PROBES -> rollOut(false);
@@ -143,7 +148,22 @@ final class FaultInjector {
 	private Repair slowDownLinks() {
 		List<TcpProxy> ports = someInstances().stream().map(Instance::database).toList();
 		ports.forEach((port) -> port.set(Latency.SLOW_LINK));
-		return () -> ports.forEach((port) -> port.set(Latency.NONE));
+		return () -> ports.forEach((port) -> port.set(DISTANCE));
+	}
+
+	/**
+	 * Half of the freezes withhold PostgreSQL's Sync, because an append holds the turn of
+	 * all instances until that message arrives.
+	 */
+	private Repair freezeBetweenMessages() {
+		List<TcpProxy> ports = someInstances().stream().map(Instance::database).toList();
+		for (TcpProxy port : ports) {
+			boolean onlySync = this.random.nextBoolean() && this.database instanceof FaultyDatabase.Postgres;
+			AtomicInteger passing = new AtomicInteger(this.random.nextInt(20));
+			var _ = port.freezeBefore((type) -> (!onlySync || type == 'S') && passing.getAndDecrement() == 0)
+				.thenAccept((type) -> log("An instance is frozen before a message of type " + type));
+		}
+		return () -> ports.forEach((port) -> port.set(State.OPEN));
 	}
 
 	private static Repair pause(List<Instance> instances) {
@@ -254,6 +274,7 @@ final class FaultInjector {
 	private Instance start() throws IOException {
 		Instance instance = this.deployment.start(this.database.applicationUrl(),
 				List.of("job=true", "fenced-tasks=true", "submarine.cluster.heartbeat-timeout=" + LEASE));
+		instance.database().set(DISTANCE);
 		log("Starting " + instance);
 		this.instances.add(instance);
 		this.launched.add(instance);

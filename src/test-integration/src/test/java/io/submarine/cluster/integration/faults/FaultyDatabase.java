@@ -82,7 +82,11 @@ abstract class FaultyDatabase implements AutoCloseable {
 		private PostgresServer standby;
 
 		Postgres() throws SQLException {
-			super(PostgresServer.start());
+			this(PostgresServer.start());
+		}
+
+		Postgres(PostgresServer server) throws SQLException {
+			super(server);
 			addStandby((PostgresServer) primary());
 			execute("CREATE USER app PASSWORD '" + this.password + "'", "GRANT ALL ON SCHEMA public TO app");
 		}
@@ -155,8 +159,8 @@ abstract class FaultyDatabase implements AutoCloseable {
 	/** A single MariaDB server. */
 	static final class MariaDb extends FaultyDatabase {
 
-		MariaDb() throws SQLException {
-			super(new MySqlServer(MySqlServer.Product.MARIADB));
+		MariaDb(MySqlServer server) throws SQLException {
+			super(server);
 			execute("CREATE USER app IDENTIFIED BY '" + this.password + "'");
 			grantAll();
 		}

@@ -18,6 +18,7 @@ import io.submarine.cluster.integration.processes.LongFormOnly;
 import io.submarine.cluster.testing.MySqlServer;
 import io.submarine.cluster.testing.PatroniCluster;
 import io.submarine.cluster.testing.PostgresServer;
+import io.submarine.cluster.testing.SlowFlushes;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
@@ -41,6 +42,9 @@ import static org.junit.jupiter.api.Assumptions.assumeTrue;
  * checks the history, the acknowledged writes, a watch on each instance, the runs of a
  * job and the {@link FencedTasks}.
  * <p>
+ * The database is distant, so each round trip and, except with Patroni, each flush is
+ * delayed. On loopback, most races would be too short to occur.
+ * <p>
  * The system properties {@code faults.seed} and {@code faults.duration} select the
  * sequence and its length, and {@code faults.replicas} the number of instances. The usual
  * timeout of a test does not apply, but every wait has a limit.
@@ -50,6 +54,8 @@ import static org.junit.jupiter.api.Assumptions.assumeTrue;
 class RandomDatabaseFaultsTests {
 
 	private static final long SHORT_FORM_SEED = 10;
+
+	private static final Duration FLUSH_DELAY = Duration.ofMillis(1);
 
 	private static final Pattern RUN = Pattern.compile(JOB_RUN + "(\\S+) with token \\d+\\.");
 
@@ -78,7 +84,10 @@ class RandomDatabaseFaultsTests {
 	@Test
 	void randomFaultsLoseNoAcknowledgedWriteOnPostgres() throws Exception {
 		assumeTrue(PostgresServer.isInstalled(), "PostgreSQL is not installed");
-		try (FaultyDatabase database = new FaultyDatabase.Postgres()) {
+		assumeTrue(SlowFlushes.isAvailable(), "No C compiler is installed");
+		try (SlowFlushes flushes = new SlowFlushes();
+				FaultyDatabase database = new FaultyDatabase.Postgres(PostgresServer.start(flushes))) {
+			flushes.setDelay(FLUSH_DELAY);
 			run(database, List.of(Fault.values()), FaultForm.choose("0s", "25m"));
 		}
 	}
@@ -87,7 +96,11 @@ class RandomDatabaseFaultsTests {
 	@LongFormOnly
 	void randomFaultsLoseNoAcknowledgedWriteOnMariaDb() throws Exception {
 		assumeTrue(MySqlServer.Product.MARIADB.isInstalled(), "MariaDB is not installed");
-		try (FaultyDatabase database = new FaultyDatabase.MariaDb()) {
+		assumeTrue(SlowFlushes.isAvailable(), "No C compiler is installed");
+		try (SlowFlushes flushes = new SlowFlushes();
+				FaultyDatabase database = new FaultyDatabase.MariaDb(
+						new MySqlServer(MySqlServer.Product.MARIADB, flushes))) {
+			flushes.setDelay(FLUSH_DELAY);
 			run(database, Stream.of(Fault.values()).filter((fault) -> !fault.has(Trait.NEEDS_STANDBY)).toList(), "10m");
 		}
 	}

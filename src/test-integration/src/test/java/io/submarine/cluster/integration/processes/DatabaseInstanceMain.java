@@ -31,6 +31,7 @@ import io.submarine.cluster.metadata.Watch;
 import io.submarine.cluster.metadata.WatchListener;
 import io.submarine.cluster.metadata.WatchOptions;
 import io.submarine.cluster.task.TaskContext;
+import io.submarine.cluster.testing.TcpProxy;
 import org.jspecify.annotations.Nullable;
 
 import org.springframework.beans.factory.DisposableBean;

@@ -1,24 +1,30 @@
-package io.submarine.cluster.integration.processes;
+package io.submarine.cluster.testing;
 
 import java.io.IOException;
+import java.io.OutputStream;
 import java.io.UncheckedIOException;
 import java.net.InetAddress;
 import java.net.ServerSocket;
 import java.net.Socket;
+import java.net.SocketException;
 import java.time.Duration;
 import java.util.Arrays;
 import java.util.Set;
 import java.util.concurrent.BlockingQueue;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.ThreadLocalRandom;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.LongAdder;
+import java.util.function.IntPredicate;
 
-import io.submarine.cluster.testing.FreePorts;
+import org.jspecify.annotations.Nullable;
 
 /**
- * Forwards connections to a loopback port, so that a test can interrupt or delay them
- * without root privileges. This class is thread-safe.
+ * Forwards the connections of one client to a database on a loopback port. A test or a
+ * benchmark can thus make that database distant, interrupt the connections, or freeze the
+ * client between two of its messages, without root privileges. This class is thread-safe.
  */
 public final class TcpProxy implements AutoCloseable {
 
@@ -28,6 +34,10 @@ public final class TcpProxy implements AutoCloseable {
 	private final Set<Socket> sockets = ConcurrentHashMap.newKeySet();
 
 	private final int port = FreePorts.next();
+
+	private final LongAdder roundTrips = new LongAdder();
+
+	private volatile @Nullable Freeze freeze;
 
 	private volatile int target;
 
@@ -48,9 +58,34 @@ public final class TcpProxy implements AutoCloseable {
 		});
 	}
 
-	/** Returns a JDBC URL that leads to the same database through this proxy. */
+	/**
+	 * Returns a JDBC URL that leads to the same database through this proxy. It turns off
+	 * the TLS that MySQL offers by default, which would hide the messages.
+	 */
 	public String inFrontOf(String url) {
-		return url.replaceFirst(":\\d+/", ":" + this.port + "/");
+		String proxied = url.replaceFirst(":\\d+/", ":" + this.port + "/");
+		return url.startsWith("jdbc:mysql:")
+				? proxied + (url.contains("?") ? "&" : "?") + "sslMode=DISABLED&allowPublicKeyRetrieval=true" : proxied;
+	}
+
+	/** Returns how often the client has begun a request, on all of its connections. */
+	public long roundTrips() {
+		return this.roundTrips.sum();
+	}
+
+	/**
+	 * Freezes the client before its next message that matches. The database receives the
+	 * earlier messages, even if they were sent in the same packet. All connections then
+	 * stay {@link State#STALLED} until the state is set again, which also cancels a
+	 * freeze that has not happened yet. The connections must not be encrypted.
+	 * @param type tests the type of each message, one at a time. That is the first byte
+	 * for PostgreSQL, such as {@code 'S'} for Sync, and the command for MySQL and MariaDB
+	 * @return a future with the type of the message that is being withheld
+	 */
+	public CompletableFuture<Integer> freezeBefore(IntPredicate type) {
+		Freeze next = new Freeze(type, new CompletableFuture<>());
+		this.freeze = next;
+		return next.happened();
 	}
 
 	/** Delays the traffic in each direction, on existing and new connections. */
@@ -60,6 +95,7 @@ public final class TcpProxy implements AutoCloseable {
 
 	public synchronized void set(State state) {
 		this.state = state;
+		this.freeze = null;
 		if (state == State.REJECTING) {
 			for (Socket socket : this.sockets) {
 				try {
@@ -95,8 +131,12 @@ public final class TcpProxy implements AutoCloseable {
 		try (caller) {
 			if (awaitOpen()) {
 				Socket callee = new Socket(InetAddress.getLoopbackAddress(), this.target);
-				background(() -> copy(callee, caller));
-				copy(caller, callee);
+				ClientMessages messages = new ClientMessages();
+				background(() -> copy(callee, caller, (bytes, out) -> {
+					messages.responded();
+					out.write(bytes);
+				}));
+				copy(caller, callee, (bytes, out) -> deliverRequest(messages, bytes, out));
 			}
 		}
 		finally {
@@ -104,11 +144,40 @@ public final class TcpProxy implements AutoCloseable {
 		}
 	}
 
+	private void deliverRequest(ClientMessages messages, byte[] bytes, OutputStream out)
+			throws IOException, InterruptedException {
+		if (messages.beginsRoundTrip()) {
+			this.roundTrips.increment();
+		}
+		int delivered = 0;
+		for (ClientMessages.Start start : messages.startsIn(bytes)) {
+			Freeze due = stallIfDue(start.type());
+			if (due != null) {
+				out.write(bytes, delivered, start.offset() - delivered);
+				delivered = start.offset();
+				due.happened().complete(start.type());
+				if (!awaitOpen()) {
+					throw new SocketException("The connection was closed while its client was frozen");
+				}
+			}
+		}
+		out.write(bytes, delivered, bytes.length - delivered);
+	}
+
+	private synchronized @Nullable Freeze stallIfDue(int type) {
+		Freeze pending = this.freeze;
+		if (pending == null || !pending.type().test(type)) {
+			return null;
+		}
+		set(State.STALLED);
+		return pending;
+	}
+
 	/**
 	 * Reads and writes on separate threads, so that the delays of consecutive chunks
 	 * overlap instead of adding up.
 	 */
-	private void copy(Socket from, Socket to) throws IOException, InterruptedException {
+	private void copy(Socket from, Socket to, Delivery delivery) throws IOException, InterruptedException {
 		this.sockets.add(from);
 		BlockingQueue<Chunk> inTransit = new LinkedBlockingQueue<>(CHUNKS_IN_TRANSIT);
 		Thread reader = background(() -> read(from, inTransit));
@@ -121,7 +190,7 @@ public final class TcpProxy implements AutoCloseable {
 				if (!awaitOpen() || chunk.bytes.length == 0) {
 					return;
 				}
-				to.getOutputStream().write(chunk.bytes);
+				delivery.deliver(chunk.bytes, to.getOutputStream());
 			}
 		}
 		finally {
@@ -146,7 +215,7 @@ public final class TcpProxy implements AutoCloseable {
 	}
 
 	/** Runs a task on a daemon thread until its socket is closed. */
-	static Thread background(SocketTask task) {
+	public static Thread background(SocketTask task) {
 		Thread thread = new Thread(() -> {
 			try {
 				task.run();
@@ -187,6 +256,11 @@ public final class TcpProxy implements AutoCloseable {
 		/** A write needs several round trips, so some calls time out. */
 		public static final Latency SLOW_LINK = new Latency(Duration.ofMillis(400), Duration.ofMillis(700));
 
+		/** Returns the latency that adds the given time to each round trip. */
+		public static Latency perRoundTrip(Duration time) {
+			return new Latency(time.dividedBy(2), time.dividedBy(2));
+		}
+
 		private long nextNanos() {
 			return ThreadLocalRandom.current().nextLong(this.min.toNanos(), this.max.toNanos() + 1);
 		}
@@ -207,7 +281,17 @@ public final class TcpProxy implements AutoCloseable {
 
 	}
 
-	interface SocketTask {
+	private record Freeze(IntPredicate type, CompletableFuture<Integer> happened) {
+	}
+
+	private interface Delivery {
+
+		void deliver(byte[] bytes, OutputStream out) throws IOException, InterruptedException;
+
+	}
+
+	/** Work that ends when its socket is closed. */
+	public interface SocketTask {
 
 		void run() throws IOException, InterruptedException;
 
