@@ -6,8 +6,10 @@ import java.sql.SQLSyntaxErrorException;
 import java.time.Duration;
 import java.util.Comparator;
 import java.util.List;
+import java.util.Map;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
+import java.util.stream.Collectors;
 
 import javax.sql.DataSource;
 
@@ -197,7 +199,7 @@ public final class JdbcLogStore implements LogStore {
 	private boolean remainsBlocked(Statements writes, LogSql sql) throws SQLException {
 		// A user who may not terminate sessions must still be able to append.
 		this.appendFailed = false;
-		if (sql.schema.isPostgres() && writes.finds(Postgres.TERMINATE_STALLED_APPENDS)) {
+		if (sql.schema.isPostgres() && writes.finds(Postgres.TERMINATE_STALLED_APPENDS, this.name)) {
 			logger.warn("Cluster '{}' has terminated the database session of a frozen or unreachable instance, "
 					+ "because its unfinished write blocked all other instances.", displayName(this.name));
 		}
@@ -215,8 +217,8 @@ public final class JdbcLogStore implements LogStore {
 		Connections opened = connections();
 		opened.maintenance.disconnectIfIdle();
 		return call(opened.reads, false, (sql) -> {
-			List<LogRow> rows = opened.reads.query(sql.poll, JdbcLogStore::logRow, anchorIndex, this.name, anchorIndex,
-					anchorIndex + POLL_ROWS, this.name);
+			List<LogRow> rows = opened.reads.query(sql.poll, JdbcLogStore::logRow,
+					LogSql.pollParameters(this.name, anchorIndex));
 			if (rows.isEmpty()) {
 				throw SqlFailure.NO_TABLE
 					.exception("submarine_head has no row with the name '%s'".formatted(this.name));
@@ -234,38 +236,53 @@ public final class JdbcLogStore implements LogStore {
 		}
 		byte[] content = row.getBytes(6);
 		return new LogRow(new RowId(row.getLong(2), row.getLong(3)), row.getLong(4), row.getLong(5),
-				(content != null) ? UnsafeByteOperations.unsafeWrap(content) : null);
+				(content != null) ? UnsafeByteOperations.unsafeWrap(content) : null, row.getInt(7));
 	}
 
 	@Override
-	public @Nullable ByteString content(RowId row) {
-		return readBytes(connections().reads, LogSql.CONTENT, this.name, row.index(), row.tag());
+	public Map<RowId, ByteString> contents(long firstIndex, long lastIndex) {
+		Statements reads = connections().reads;
+		return call(reads, false,
+				(sql) -> reads.query(LogSql.CONTENTS,
+						(row) -> Map.entry(rowId(row), UnsafeByteOperations.unsafeWrap(row.getBytes(3))), this.name,
+						firstIndex, lastIndex))
+			.stream()
+			.collect(Collectors.toMap(Map.Entry::getKey, Map.Entry::getValue));
+	}
+
+	@Override
+	public @Nullable RowId newestRow(RowId anchor) {
+		Statements writes = connections().writes;
+		List<RowId> rows = call(writes, false, (sql) -> writes.query(LogSql.NEWEST_ROW, JdbcLogStore::rowId, this.name,
+				anchor.index(), this.name, anchor.index(), anchor.tag()));
+		return rows.isEmpty() ? null : rows.getFirst();
+	}
+
+	private static RowId rowId(ResultSet row) throws SQLException {
+		return new RowId(row.getLong(1), row.getLong(2));
 	}
 
 	@Override
 	public @Nullable ByteString readChunk(RowId row, int chunk) {
-		return readBytes(connections().maintenance, LogSql.CHUNK, this.name, row.index(), row.tag(), chunk);
-	}
-
-	private @Nullable ByteString readBytes(Statements statements, String query, Object... parameters) {
-		List<byte[]> rows = call(statements, false,
-				(sql) -> statements.query(query, (row) -> row.getBytes(1), parameters));
-		return rows.isEmpty() ? null : UnsafeByteOperations.unsafeWrap(rows.get(0));
+		List<byte[]> rows = maintain(false, (statements, sql) -> statements.query(LogSql.CHUNK,
+				(found) -> found.getBytes(1), this.name, row.index(), row.tag(), chunk));
+		return rows.isEmpty() ? null : UnsafeByteOperations.unsafeWrap(rows.getFirst());
 	}
 
 	@Override
 	public long firstIndex() {
-		return maintain(false, (statements, sql) -> firstIndex(statements, "submarine_log"));
+		return maintain(false, (statements, sql) -> firstIndex(statements, "submarine_log", 0));
 	}
 
-	private long firstIndex(Statements statements, String table) throws SQLException {
-		return statements.query(LogSql.FIRST_INDEX.formatted(table), (row) -> row.getLong(1), this.name).get(0);
+	private long firstIndex(Statements statements, String table, long atLeast) throws SQLException {
+		return statements.query(LogSql.FIRST_INDEX.formatted(table), (row) -> row.getLong(1), this.name, atLeast)
+			.getFirst();
 	}
 
 	@Override
 	public List<Seal> seals() {
 		return maintain(false, (statements, sql) -> statements.query(LogSql.SEALS,
-				(row) -> new Seal(new RowId(row.getLong(1), row.getLong(2)), row.getLong(3)), this.name));
+				(row) -> new Seal(rowId(row), row.getLong(3)), this.name));
 	}
 
 	@Override
@@ -299,15 +316,17 @@ public final class JdbcLogStore implements LogStore {
 	 * Returns whether the table has no rows below the seal anymore.
 	 */
 	private boolean deleteBelow(Statements statements, String table, int step, RowId sealed) throws SQLException {
-		for (long previous = 0;;) {
-			long first = firstIndex(statements, table);
-			if (first == 0 || first >= sealed.index() || first == previous) {
-				return first >= sealed.index();
+		long first = firstIndex(statements, table, 0);
+		while (first != 0 && first < sealed.index()) {
+			statements.update(LogSql.DELETE.formatted(table), this.name, first, Math.min(first + step, sealed.index()),
+					this.name, sealed.index(), sealed.tag(), this.name, first - 1);
+			long next = firstIndex(statements, table, first);
+			if (next == first) {
+				return false;
 			}
-			statements.update(LogSql.DELETE.formatted(table), this.name, Math.min(first + step, sealed.index()),
-					this.name, sealed.index(), sealed.tag());
-			previous = first;
+			first = next;
 		}
+		return first != 0;
 	}
 
 	@Override

@@ -14,11 +14,16 @@ final class LogSql {
 
 	static final String UNLOCKED_HEAD = HEAD + " FOR UPDATE SKIP LOCKED";
 
-	static final String CONTENT = "SELECT content FROM submarine_log WHERE name = ? AND idx = ? AND tag = ?";
+	static final String CONTENTS = "SELECT idx, tag, content FROM submarine_log WHERE name = ? AND idx BETWEEN ? AND ?";
+
+	static final String NEWEST_ROW = """
+			SELECT idx, tag FROM submarine_log WHERE name = ? AND idx >= ?
+				AND EXISTS (SELECT 1 FROM submarine_log WHERE name = ? AND idx = ? AND tag = ?)
+			ORDER BY name DESC, idx DESC LIMIT 1""";
 
 	static final String CHUNK = "SELECT content FROM submarine_snapshot WHERE name = ? AND idx = ? AND tag = ? AND chunk = ?";
 
-	static final String FIRST_INDEX = "SELECT MIN(idx) FROM %s WHERE name = ?";
+	static final String FIRST_INDEX = "SELECT MIN(idx) FROM %s WHERE name = ? AND idx >= ?";
 
 	private static final String VALID_SEALS = """
 			FROM submarine_snapshot s JOIN submarine_log l ON l.name = s.name AND l.idx = s.idx AND l.tag = s.tag
@@ -29,9 +34,25 @@ final class LogSql {
 	/**
 	 * The condition is part of the statement, because a failover can lose the seal at any
 	 * time. MySQL allows a query of the same table only in a derived table.
+	 * <p>
+	 * The lower bound skips the deleted rows, which stay in the index for as long as an
+	 * older transaction is open. The row before that bound must not exist, because a
+	 * restore between two steps would otherwise leave a gap in the log.
 	 */
-	static final String DELETE = "DELETE FROM %s WHERE name = ? AND idx < ? AND 1 = (SELECT n FROM (SELECT COUNT(*) n "
-			+ VALID_SEALS + " AND s.idx = ? AND s.tag = ?) v)";
+	static final String DELETE = "DELETE FROM %s WHERE name = ? AND idx >= ? AND idx < ?"
+			+ " AND 1 = (SELECT n FROM (SELECT COUNT(*) n " + VALID_SEALS + " AND s.idx = ? AND s.tag = ?"
+			+ " AND NOT EXISTS (SELECT 1 FROM submarine_log WHERE name = ? AND idx = ?)) v)";
+
+	/**
+	 * A poll contains the content of its first rows up to 16 KB each, which spares an
+	 * instance that keeps up a second statement. Those rows and the later ones can each
+	 * use half of the page.
+	 */
+	private static final int FIRST_ROWS = 64;
+
+	private static final int FIRST_ROW_BYTES = LogStore.PAGE_BYTES / 2 / FIRST_ROWS;
+
+	private static final int LATER_ROW_BYTES = LogStore.PAGE_BYTES / 2 / (LogStore.POLL_ROWS - FIRST_ROWS);
 
 	private static final String INTO_LOG = "INSERT INTO submarine_log (name, idx, tag, writer, time_ms, content) ";
 
@@ -86,9 +107,11 @@ final class LogSql {
 				+ (schema.isPostgres() ? postgresRow + logConflict + " RETURNING idx, time_ms" : otherRow);
 		// The rows are sorted by the caller, because MySQL would sort them on disk.
 		this.poll = """
-				SELECT %s, idx, tag, writer, time_ms, CASE WHEN idx > ? AND OCTET_LENGTH(content) <= %s THEN content END
+				SELECT %s, idx, tag, writer, time_ms, CASE WHEN idx > ?
+					AND OCTET_LENGTH(content) <= CASE WHEN idx <= ? THEN %s ELSE %s END THEN content END, OCTET_LENGTH(content)
 				FROM submarine_head h LEFT JOIN submarine_log l ON l.name = ? AND idx BETWEEN ? AND ?
-				WHERE h.name = ?""".formatted(this.replica, LogStore.POLL_CONTENT_BYTES);
+				WHERE h.name = ?"""
+			.formatted(this.replica, FIRST_ROW_BYTES, LATER_ROW_BYTES);
 		this.insertChunk = INTO_SNAPSHOT + "VALUES (?, ?, ?, ?, ?)" + snapshotConflict;
 		this.seal = INTO_SNAPSHOT + """
 				SELECT name, idx, tag, -1, '' FROM submarine_snapshot WHERE name = ? AND idx = ? AND tag = ?
@@ -97,6 +120,11 @@ final class LogSql {
 				SELECT name, 1, tag, ?, %s, '' FROM submarine_snapshot WHERE name = ? AND idx = 1 AND tag = ?
 				AND chunk = -1 AND NOT EXISTS (SELECT 1 FROM submarine_log WHERE name = ?)""".formatted(now)
 				+ logConflict;
+	}
+
+	static Object[] pollParameters(String name, long anchorIndex) {
+		return new Object[] { anchorIndex, anchorIndex + FIRST_ROWS, name, anchorIndex,
+				anchorIndex + LogStore.POLL_ROWS, name };
 	}
 
 	Object[] appendParameters(String name, RowId anchor, long tag, long writer, byte[] content) {

@@ -30,18 +30,19 @@ public final class Postgres {
 			+ " THEN set_config('synchronous_commit', 'on', true) END";
 
 	/**
-	 * Ends the appends that hold their lock while they wait for a frozen or unreachable
-	 * client. The commit needs the client's last message, and the server has no timeout
-	 * for that wait. An append that has inserted nothing holds the lock without a
-	 * transaction ID. Without further privileges, the statement sees only the sessions of
-	 * the same user.
+	 * Ends the append that holds the lock of the given cluster while it waits for a
+	 * frozen or unreachable client. The commit needs the client's last message, and the
+	 * server has no timeout for that wait. The holder is found by the key of the lock,
+	 * because tracing tools and proxies change the text of statements. Without further
+	 * privileges, the statement sees only the sessions of the same user.
 	 */
 	static final String TERMINATE_STALLED_APPENDS = """
-			SELECT pg_terminate_backend(pid) FROM pg_stat_activity
-			WHERE datname = current_database() AND state = 'active'
-				AND wait_event = 'ClientRead' AND query LIKE 'INSERT INTO submarine_log %'
-				AND (backend_xid IS NOT NULL OR pid IN (SELECT pid FROM pg_locks WHERE locktype = 'advisory'))
-				AND query_start < clock_timestamp() - INTERVAL '2 seconds'""";
+			SELECT pg_terminate_backend(a.pid)
+			FROM submarine_head h, pg_locks l JOIN pg_stat_activity a ON a.pid = l.pid AND a.datid = l.database
+			WHERE h.name = ? AND l.locktype = 'advisory' AND l.granted
+				AND l.classid = h.tableoid AND l.objid = hashtext(h.name)::oid AND l.objsubid = 2
+				AND a.datname = current_database() AND a.state = 'active' AND a.wait_event = 'ClientRead'
+				AND a.query_start < clock_timestamp() - INTERVAL '2 seconds'""";
 
 	private static final String DRIVER_CONNECTION = "org.postgresql.PGConnection";
 

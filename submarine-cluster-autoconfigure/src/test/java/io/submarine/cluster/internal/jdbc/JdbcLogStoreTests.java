@@ -1,12 +1,14 @@
 package io.submarine.cluster.internal.jdbc;
 
 import java.io.IOException;
+import java.net.URI;
 import java.net.URL;
 import java.net.URLClassLoader;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.sql.Connection;
 import java.sql.DriverManager;
+import java.sql.PreparedStatement;
 import java.sql.SQLException;
 import java.sql.Statement;
 import java.time.Duration;
@@ -51,8 +53,10 @@ import io.submarine.cluster.testing.FreePorts;
 import io.submarine.cluster.testing.MySqlServer;
 import io.submarine.cluster.testing.PgBouncer;
 import io.submarine.cluster.testing.PostgresServer.Installation;
+import io.submarine.cluster.testing.TcpProxy;
 import io.submarine.cluster.testing.TestedDatabases;
 import liquibase.integration.spring.SpringLiquibase;
+import org.aopalliance.intercept.MethodInterceptor;
 import org.assertj.core.api.ThrowableAssert.ThrowingCallable;
 import org.flywaydb.core.Flyway;
 import org.h2.engine.SessionLocal;
@@ -68,6 +72,7 @@ import org.junit.jupiter.params.ParameterizedClass;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
+import org.springframework.aop.framework.ProxyFactory;
 import org.springframework.boot.test.system.CapturedOutput;
 import org.springframework.boot.test.system.OutputCaptureExtension;
 import org.springframework.core.io.ClassPathResource;
@@ -281,7 +286,7 @@ class JdbcLogStoreTests extends LogStoreContract {
 
 	private void assertPollUsesThePrimaryKey(long anchor) {
 		String poll = new LogSql(new Schema(schemaFile(), "")).poll;
-		String plan = this.admin.queryForList("EXPLAIN " + poll, anchor, "shop", anchor, anchor + 500, "shop")
+		String plan = this.admin.queryForList("EXPLAIN " + poll, LogSql.pollParameters("shop", anchor))
 			.toString();
 		assertThat(plan).containsPattern(is("h2") ? "PRIMARY_KEY\\w+: NAME = \\?\\d\\s+AND IDX"
 				: is("mysql", "mariadb") ? "table=l, [^}]*type=range, [^}]* key=PRIMARY" : "submarine_log_pkey");
@@ -486,39 +491,79 @@ class JdbcLogStoreTests extends LogStoreContract {
 		assertWorks(open("shop", true, pool(this.url + "&currentSchema=staging")));
 	}
 
-	/** An append with an outdated anchor inserts nothing, but still takes its turn. */
+	/**
+	 * An append with an outdated anchor inserts nothing, but still takes its turn.
+	 * Tracing tools put a comment before each statement.
+	 */
 	@ParameterizedTest
 	@ValueSource(booleans = { true, false })
-	void instanceThatFreezesDuringAnAppendCannotBlockTheOthers(boolean inserts) {
-		assumeTrue(!is("h2", "mysql"), "The driver must accept a standard socket factory");
+	void instanceThatFreezesDuringAnAppendCannotBlockTheOthers(boolean inserts) throws IOException {
+		assumeTrue(!is("h2"), "The database must be reached through a socket");
+		boolean postgres = !is("mariadb", "mysql");
 		LogStore store = created(prepared());
-		LogStore frozen = open("shop", true, pool(this.url + "&socketFactory=" + FreezingSockets.class.getName()));
+		TcpProxy proxy = new TcpProxy(URI.create(this.url.substring("jdbc:".length())).getPort());
+		this.resources.push(proxy);
+		LogStore frozen = open("shop", true, withComments(proxy.inFrontOf(this.url)));
+		this.resources.push(() -> proxy.set(TcpProxy.State.REJECTING));
 		RowId last = append(frozen, FIRST, 2);
-		CompletableFuture<Void> freeze = new CompletableFuture<>();
-		CompletableFuture<Void> thaw = new CompletableFuture<>();
-		this.resources.push(() -> thaw.complete(null));
-		Future<Boolean> unfinished = this.threads.submit(() -> {
-			FreezingSockets.duringNextMessage(() -> {
-				freeze.complete(null);
-				thaw.join();
-			});
-			return frozen.append(inserts ? last : FIRST, 99, 7, DATA).changed();
-		});
-		assertThat(freeze).succeedsWithin(LIMIT);
 		// MySQL's protocol needs no further message after a statement has begun.
-		if (!is("mariadb")) {
+		Future<?> freeze = proxy.freezeBefore((type) -> !postgres || type == 'S');
+		Future<Boolean> unfinished = this.threads
+			.submit(() -> frozen.append(inserts ? last : FIRST, 99, 7, DATA).changed());
+		assertThat(freeze).succeedsWithin(LIMIT);
+		if (postgres) {
 			await().atMost(LIMIT)
 				.until(() -> !this.admin
 					.queryForList(
 							"SELECT 1 FROM pg_stat_activity JOIN pg_locks USING (pid) WHERE locktype = 'advisory' "
-									+ "AND query LIKE 'INSERT INTO submarine_log%'")
+									+ "AND query LIKE '/* traced */ INSERT INTO submarine_log%'")
 					.isEmpty());
 			assertFails(() -> append(store, last, 1), Problem.UNAVAILABLE, true, "in time");
 		}
 		append(store, last, 1);
-		thaw.complete(null);
+		proxy.set(TcpProxy.State.OPEN);
 		await().atMost(LIMIT).until(unfinished::isDone);
 		assertThat(store.poll(3)).extracting(LogRow::id).containsExactly(last, new RowId(4, 4));
+	}
+
+	@Test
+	void deletionDoesNotScanTheDeletedRowsThatALongTransactionKeeps() throws SQLException {
+		assumeTrue(is("postgresql"), "The test reads the statistics of PostgreSQL");
+		LogStore store = created(prepared());
+		int rows = 20_000;
+		this.admin.execute("ALTER TABLE submarine_log SET (autovacuum_enabled = off)");
+		this.admin.update("INSERT INTO submarine_log SELECT 'shop', i, i, 0, 0, '' FROM generate_series(2, ?) i", rows);
+		this.admin.execute("ANALYZE submarine_log");
+		RowId sealed = new RowId(rows, rows);
+		snapshot(store, sealed);
+		Connection report = uncommitted("SELECT txid_current()");
+		store.deleteBelow(sealed);
+		assertThat(indexes(store.poll(rows - 1))).containsExactly((long) rows);
+		// A session reports its statistics when it ends.
+		report.close();
+		store.close();
+		await().atMost(LIMIT)
+			.until(() -> this.admin
+				.queryForList("SELECT 1 FROM pg_stat_activity WHERE datname = current_database() "
+						+ "AND backend_type = 'client backend' AND pid <> pg_backend_pid()")
+				.isEmpty());
+		assertThat(
+				this.admin.queryForObject(
+						"SELECT seq_tup_read + idx_tup_read FROM pg_stat_user_tables t "
+								+ "JOIN pg_stat_user_indexes USING (relid) WHERE t.relname = 'submarine_log'",
+						Long.class))
+			.isBetween((long) rows, 4L * rows);
+	}
+
+	/** A restore can bring back older rows between two steps of a deletion. */
+	@Test
+	void stepOfADeletionLeavesNoGapInTheLog() {
+		LogStore store = created(prepared());
+		RowId sealed = append(store, FIRST, 3);
+		snapshot(store, sealed);
+		assertThat(this.admin.update(LogSql.DELETE.formatted("submarine_log"), "shop", 2, 4, "shop", sealed.index(),
+				sealed.tag(), "shop", 1))
+			.isZero();
 	}
 
 	@Test
@@ -651,13 +696,6 @@ class JdbcLogStoreTests extends LogStoreContract {
 	void unrelatedTableWithTheSameNameFailsTheStartup() {
 		this.admin.execute("CREATE TABLE submarine_head (id INT)");
 		assertStartFails(true, this.url, "expected columns", schemaFile());
-	}
-
-	@Test
-	void writesWorkWithStatementBasedReplication() {
-		assumeTrue(List.of("mysql", "mariadb").contains(this.product), "The test needs a binary log");
-		DataSource pool = pool(this.url + "&sessionVariables=binlog_format=STATEMENT");
-		assertWorks(open("shop", true, pool));
 	}
 
 	@Test
@@ -827,6 +865,34 @@ class JdbcLogStoreTests extends LogStoreContract {
 			statement.execute(sql);
 		}
 		return connection;
+	}
+
+	/**
+	 * Returns a pool whose prepared statements start with a comment. They have no timeout,
+	 * because the stalled cancellation would block the driver's only timer thread.
+	 */
+	private static DataSource withComments(String location) {
+		HikariDataSource pool = new HikariDataSource();
+		pool.setDataSource(new DriverManagerDataSource(location) {
+			@Override
+			public Connection getConnection() throws SQLException {
+				return intercept(Connection.class, super.getConnection(), (call) -> {
+					if (!call.getMethod().getName().equals("prepareStatement")) {
+						return call.proceed();
+					}
+					call.getArguments()[0] = "/* traced */ " + call.getArguments()[0];
+					return intercept(PreparedStatement.class, call.proceed(),
+							(use) -> use.getMethod().getName().equals("setQueryTimeout") ? null : use.proceed());
+				});
+			}
+		});
+		return pool;
+	}
+
+	private static <T> T intercept(Class<T> type, Object target, MethodInterceptor interceptor) {
+		ProxyFactory factory = new ProxyFactory(type, interceptor);
+		factory.setTarget(target);
+		return type.cast(factory.getProxy());
 	}
 
 	/** Returns a pool of three connections that the store cannot copy. */

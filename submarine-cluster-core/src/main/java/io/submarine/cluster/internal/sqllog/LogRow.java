@@ -11,7 +11,12 @@ import org.jspecify.annotations.Nullable;
  * @param timeMillis the time of the database's clock when the row was appended
  * @param content the content, or {@code null} if the row is the poll's anchor or is too
  * large for a poll
+ * @param size the number of bytes in the content, even if that is omitted
  */
-public record LogRow(RowId id, long writer, long timeMillis, @Nullable ByteString content) {
+public record LogRow(RowId id, long writer, long timeMillis, @Nullable ByteString content, int size) {
+
+	public LogRow(RowId id, long writer, long timeMillis, ByteString content) {
+		this(id, writer, timeMillis, content, content.size());
+	}
 
 }

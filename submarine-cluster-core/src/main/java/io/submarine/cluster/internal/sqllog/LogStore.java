@@ -1,6 +1,7 @@
 package io.submarine.cluster.internal.sqllog;
 
 import java.util.List;
+import java.util.Map;
 
 import com.google.protobuf.ByteString;
 import org.jspecify.annotations.Nullable;
@@ -10,18 +11,21 @@ import org.jspecify.annotations.Nullable;
  * own and is conditional, so a statement that arrives late or twice does no harm.
  * <p>
  * Implementations are thread-safe. Three threads can use a store at the same time without
- * waiting for each other. One calls {@link #append} and {@link #announce}, one calls
- * {@link #poll} and {@link #content}, and one calls the remaining methods. Every method
- * ends within a timeout, and throws {@link LogStoreException} if it fails. A later call
- * reconnects.
+ * waiting for each other. One calls {@link #append}, {@link #newestRow} and
+ * {@link #announce}, one calls {@link #poll} and {@link #contents}, and one calls the
+ * remaining methods. Every method ends within a timeout, and throws
+ * {@link LogStoreException} if it fails. A later call reconnects.
  */
 public interface LogStore extends AutoCloseable {
 
 	/** The maximum number of rows that a poll returns after its anchor. */
 	int POLL_ROWS = 500;
 
-	/** The size above which a poll omits the content of a row. */
-	int POLL_CONTENT_BYTES = 16_384;
+	/**
+	 * The budget for the content in one response, which must arrive within the timeout of
+	 * a statement. Only a single row can be larger.
+	 */
+	int PAGE_BYTES = 2 << 20;
 
 	/** The maximum size of a snapshot's chunk. */
 	int CHUNK_BYTES = 512 * 1024;
@@ -45,12 +49,18 @@ public interface LogStore extends AutoCloseable {
 	/**
 	 * Returns the rows from the anchor's index up to {@link #POLL_ROWS} indexes after it,
 	 * in order. The result lacks the anchor if that row no longer exists, and it can skip
-	 * a row that is not visible yet. A replica causes an exception.
+	 * a row that is not visible yet. It omits the content of large rows, so that it stays
+	 * within {@link #PAGE_BYTES}. A replica causes an exception.
 	 */
 	List<LogRow> poll(long anchorIndex);
 
-	/** Returns the content of a row, or {@code null} if the row no longer exists. */
-	@Nullable ByteString content(RowId row);
+	/** Returns the content of the existing rows in an inclusive range of indexes. */
+	Map<RowId, ByteString> contents(long firstIndex, long lastIndex);
+
+	/**
+	 * Returns the last row of the log, or {@code null} if the anchor no longer exists.
+	 */
+	@Nullable RowId newestRow(RowId anchor);
 
 	/** Returns the lowest index in the log, or 0 if the cluster has no log. */
 	long firstIndex();

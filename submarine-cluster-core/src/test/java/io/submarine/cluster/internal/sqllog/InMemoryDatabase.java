@@ -2,6 +2,7 @@ package io.submarine.cluster.internal.sqllog;
 
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Collection;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
@@ -11,6 +12,7 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.function.LongSupplier;
 import java.util.function.Predicate;
+import java.util.stream.Collectors;
 
 import com.google.protobuf.ByteString;
 import org.jspecify.annotations.Nullable;
@@ -19,7 +21,7 @@ import io.submarine.cluster.internal.sqllog.LogStoreException.Problem;
 
 /**
  * The tables of one cluster in memory, with the faults of a real database. Statements
- * take no time. This class is not thread-safe.
+ * take no time unless a test blocks them. This class is not thread-safe.
  */
 public final class InMemoryDatabase {
 
@@ -206,6 +208,16 @@ public final class InMemoryDatabase {
 
 		private @Nullable Tables staleReads;
 
+		private @Nullable Runnable duringAppend;
+
+		private @Nullable Runnable nextCatchUp;
+
+		private @Nullable Runnable dueCatchUp;
+
+		private boolean behind;
+
+		private final List<Integer> fetchedBytes = new ArrayList<>();
+
 		private long chunksRead;
 
 		private long polls;
@@ -262,6 +274,24 @@ public final class InMemoryDatabase {
 			this.staleReads = backup();
 		}
 
+		/** Blocks the next append for as long as the action advances the time. */
+		public void duringNextAppend(Runnable action) {
+			this.duringAppend = action;
+		}
+
+		/**
+		 * Blocks the poll for the next appended row for as long as the action advances
+		 * the time. Meanwhile, the instance reads no rows, like one that is far behind.
+		 */
+		public void duringNextCatchUp(Runnable action) {
+			this.nextCatchUp = action;
+		}
+
+		/** Returns the size of each response to {@link #contents}. */
+		public List<Integer> fetchedBytes() {
+			return this.fetchedBytes;
+		}
+
 		public void deliverNotification() {
 			this.onAnnounced.run();
 		}
@@ -304,6 +334,11 @@ public final class InMemoryDatabase {
 
 		@Override
 		public Written append(RowId anchor, long tag, long writer, ByteString content) {
+			Runnable block = this.duringAppend;
+			this.duringAppend = null;
+			if (block != null) {
+				block.run();
+			}
 			boolean inserted = write((current) -> {
 				if (this.delaysAppend) {
 					this.delaysAppend = false;
@@ -312,6 +347,11 @@ public final class InMemoryDatabase {
 				}
 				return insert(anchor, tag, writer, content);
 			});
+			if (inserted && this.nextCatchUp != null) {
+				this.dueCatchUp = this.nextCatchUp;
+				this.nextCatchUp = null;
+				return new Written(true);
+			}
 			// Only some databases report the row, and the random tag chooses the kind.
 			return (inserted && (this.reportsRows || tag % 2 == 0))
 					? new Written(true, lastRow().id().index(), lastRow().timeMillis()) : new Written(inserted);
@@ -326,10 +366,23 @@ public final class InMemoryDatabase {
 		public List<LogRow> poll(long anchorIndex) {
 			List<LogRow> rows = new ArrayList<>();
 			this.polls++;
+			Runnable block = this.dueCatchUp;
+			this.dueCatchUp = null;
+			if (block != null) {
+				this.behind = true;
+				block.run();
+				this.behind = false;
+			}
 			Tables source = (this.staleReads != null) ? this.staleReads : read();
+			if (this.behind) {
+				// The missing successor tells the follower that the poll is incomplete.
+				rows.addAll(source.log.subMap(anchorIndex, anchorIndex + 1).values());
+				rows.add(new LogRow(new RowId(anchorIndex + 2, 0), 0, 0, null, 0));
+				return rows;
+			}
 			for (LogRow row : source.log.subMap(anchorIndex, true, anchorIndex + POLL_ROWS, true).values()) {
-				boolean omitted = row.id().index() == anchorIndex || row.content().size() > POLL_CONTENT_BYTES;
-				rows.add(omitted ? new LogRow(row.id(), row.writer(), row.timeMillis(), null) : row);
+				boolean omitted = row.id().index() == anchorIndex || row.size() > PAGE_BYTES / POLL_ROWS;
+				rows.add(omitted ? new LogRow(row.id(), row.writer(), row.timeMillis(), null, row.size()) : row);
 			}
 			if (this.hidesRow && rows.size() > 2) {
 				this.hidesRow = false;
@@ -339,8 +392,15 @@ public final class InMemoryDatabase {
 		}
 
 		@Override
-		public @Nullable ByteString content(RowId row) {
-			return read().contains(row) ? read().log.get(row.index()).content() : null;
+		public Map<RowId, ByteString> contents(long firstIndex, long lastIndex) {
+			Collection<LogRow> rows = read().log.subMap(firstIndex, true, lastIndex, true).values();
+			this.fetchedBytes.add(rows.stream().mapToInt(LogRow::size).sum());
+			return rows.stream().collect(Collectors.toMap(LogRow::id, LogRow::content));
+		}
+
+		@Override
+		public @Nullable RowId newestRow(RowId anchor) {
+			return read().contains(anchor) ? read().log.lastEntry().getValue().id() : null;
 		}
 
 		@Override

@@ -1,6 +1,8 @@
 package io.submarine.cluster.internal.sqllog;
 
 import java.util.List;
+import java.util.Map;
+import java.util.Objects;
 import java.util.Random;
 import java.util.stream.LongStream;
 
@@ -65,7 +67,8 @@ public abstract class LogStoreContract {
 		assertThat(store.poll(0)).isEmpty();
 		assertThat(store.firstIndex()).isZero();
 		assertThat(store.seals()).isEmpty();
-		assertThat(store.content(FIRST)).isNull();
+		assertThat(store.contents(1, 9)).isEmpty();
+		assertThat(store.newestRow(FIRST)).isNull();
 	}
 
 	@Test
@@ -132,18 +135,40 @@ public abstract class LogStoreContract {
 	}
 
 	@Test
-	protected void pollOmitsLargeContentWhichIsReadByIndexAndTag() {
+	protected void pollReportsOnlyTheSizeOfLargeContentWhichIsReadInRanges() {
 		LogStore store = created(prepared());
-		ByteString limit = random(LogStore.POLL_CONTENT_BYTES);
-		ByteString large = random(LogStore.POLL_CONTENT_BYTES + 1);
+		ByteString large = random(20_000);
 		ByteString huge = random(3 << 20);
-		store.append(FIRST, 2, 7, limit);
-		store.append(FIRST, 3, 8, large);
-		store.append(FIRST, 4, 9, huge);
-		assertThat(store.poll(1)).extracting(LogRow::content).containsExactly(null, limit, null, null);
-		assertThat(store.content(new RowId(3, 3))).isEqualTo(large);
-		assertThat(store.content(new RowId(4, 4))).isEqualTo(huge);
-		assertThat(store.content(new RowId(3, 4))).isNull();
+		store.append(FIRST, 20, 7, DATA);
+		store.append(FIRST, 30, 8, large);
+		store.append(FIRST, 40, 9, huge);
+		store.append(FIRST, 50, 10, large);
+		assertThat(store.poll(1)).extracting(LogRow::content).containsExactly(null, DATA, null, null, null);
+		assertThat(store.poll(1)).extracting(LogRow::size).containsExactly(0, DATA.size(), 20_000, 3 << 20, 20_000);
+		assertThat(store.contents(3, 4)).isEqualTo(Map.of(new RowId(3, 30), large, new RowId(4, 40), huge));
+	}
+
+	@Test
+	protected void contentOfAPollStaysWithinTheBudget() {
+		LogStore store = created(prepared());
+		ByteString content = random(16_000);
+		int rows = LogStore.PAGE_BYTES / content.size() + 1;
+		for (int writer = 0; writer < rows; writer++) {
+			store.append(FIRST, writer, writer, content);
+		}
+		List<LogRow> page = store.poll(1);
+		assertThat(page).hasSize(rows + 1);
+		assertThat(page.stream().map(LogRow::content).filter(Objects::nonNull).mapToInt(ByteString::size).sum())
+			.isLessThanOrEqualTo(LogStore.PAGE_BYTES);
+	}
+
+	@Test
+	protected void newestRowIsFoundOnlyFromAnExistingAnchor() {
+		LogStore store = created(prepared());
+		assertThat(store.newestRow(FIRST)).isEqualTo(FIRST);
+		RowId last = append(store, FIRST, 3);
+		assertThat(store.newestRow(new RowId(2, 2))).isEqualTo(last);
+		assertThat(store.newestRow(new RowId(2, 99))).isNull();
 	}
 
 	@Test

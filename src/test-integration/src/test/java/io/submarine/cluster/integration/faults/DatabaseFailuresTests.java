@@ -113,6 +113,32 @@ class DatabaseFailuresTests {
 		}
 	}
 
+	/**
+	 * With a round trip for each row, the distant instances would fall behind by 20 s.
+	 */
+	@Test
+	void distantInstancesKeepUpWithLargeValuesAndKeepTheirLocks() throws IOException {
+		int values = 400;
+		TcpProxy link = proxy(postgres.port());
+		Cluster holder = start(link.inFrontOf(this.url), SHORT_LEASE);
+		Cluster writer = start(this.url);
+		ClusterLock lock = holder.locks().acquire("export");
+		CompletableFuture<Boolean> lost = new CompletableFuture<>();
+		lock.onLost(() -> lost.complete(true));
+		link.set(Latency.perRoundTrip(Duration.ofMillis(50)));
+		for (int i = 1; i <= values; i++) {
+			writer.metadata().put("import", new byte[20_000]);
+		}
+		assertThat(holder.metadata().getEntry("import", byte[].class).orElseThrow().version()).isEqualTo(values);
+		assertThat(lost).isNotDone();
+		TcpProxy newLink = proxy(postgres.port());
+		newLink.set(Latency.perRoundTrip(Duration.ofMillis(5)));
+		Cluster newcomer = start(newLink.inFrontOf(this.url));
+		assertThat(newLink.roundTrips()).isLessThan(values / 2);
+		assertThat(newcomer.metadata().getEntry("import", byte[].class).orElseThrow().version()).isEqualTo(values);
+		assertThat(lock.isHeld()).isTrue();
+	}
+
 	@Test
 	void restartKeepsEntriesAndLocks() throws Exception {
 		assertSurvives(startTwo(this.url), postgres::crash, "The database is unreachable", postgres::restart);

@@ -7,6 +7,7 @@ import java.util.Queue;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Consumer;
+import java.util.function.Supplier;
 import java.util.random.RandomGenerator;
 
 import com.google.protobuf.ByteString;
@@ -24,6 +25,7 @@ import io.submarine.cluster.internal.sqllog.RowId;
 import io.submarine.cluster.internal.sqllog.Written;
 import io.submarine.cluster.internal.support.concurrent.BackOff;
 import io.submarine.cluster.internal.support.concurrent.Loop;
+import io.submarine.cluster.internal.support.concurrent.Moment;
 
 /**
  * Appends this instance's rows, one at a time. Everything that is submitted while a row
@@ -66,6 +68,8 @@ final class LogAppender {
 
 	private final Trouble trouble;
 
+	private final Trouble catchUp;
+
 	private final Queue<Part> waiting = new ConcurrentLinkedQueue<>();
 
 	private final AtomicBoolean scheduled = new AtomicBoolean();
@@ -87,12 +91,21 @@ final class LogAppender {
 		this.tags = tags;
 		this.backOff = new BackOff(Duration.ofMillis(500), tags);
 		this.trouble = new Trouble(loop.clock());
+		this.catchUp = new Trouble(loop.clock());
 		this.retryNanos = now();
 		this.reportedNanos = now() - HEARTBEAT_NANOS;
 	}
 
 	Trouble trouble() {
 		return this.trouble;
+	}
+
+	/**
+	 * Returns whether the current append has been reading the rows of other instances for
+	 * longer than the given time. No further row is appended meanwhile.
+	 */
+	boolean isCatchingUpLongerThan(Duration time) {
+		return this.catchUp.lastsLongerThan(time);
 	}
 
 	/** Returns the last row that was acknowledged, or {@code null} if there is none. */
@@ -162,11 +175,11 @@ final class LogAppender {
 		for (Part part = this.waiting.poll(); part != null; part = this.waiting.poll()) {
 			parts.add(part);
 		}
-		long sent = now();
+		Moment sent = this.loop.clock().now();
 		this.trouble.attempting();
 		AppliedRow row;
 		try {
-			row = append(content(parts), sent);
+			row = append(content(parts), sent.nanos());
 		}
 		catch (RuntimeException | Error ex) {
 			LogStoreException failure = (ex instanceof LogStoreException known) ? known
@@ -174,7 +187,7 @@ final class LogAppender {
 			fail(parts, failure);
 			throw failure;
 		}
-		this.confirmed = new Confirmed(row, sent);
+		this.confirmed = new Confirmed(row, sent.nanos());
 		this.trouble.succeeded();
 		this.backOff.succeeded();
 		this.host.confirmed(row, sent);
@@ -204,29 +217,32 @@ final class LogAppender {
 			}
 			// The anchor is gone, an earlier statement of this instance has arrived late,
 			// or another instance has won a race.
-			try {
-				this.follower.poll();
-			}
-			catch (LogStoreException ex) {
-				throw new LogStoreException(ex.problem(), String.valueOf(ex.getMessage()), false, ex);
-			}
+			catchUp(this.follower::poll, false);
 		}
 		throw mismatch("The database does not accept this instance's rows.", false);
 	}
 
 	private AppliedRow awaitOwnRow(RowId anchor, LogRow confirmedRow) {
-		try {
-			for (int i = 0; i < MAX_POLLS_FOR_OWN_ROW; i++) {
-				AppliedRow row = this.follower.awaitExpected(anchor, confirmedRow);
-				if (row != null) {
-					return row;
-				}
+		for (int i = 0; i < MAX_POLLS_FOR_OWN_ROW; i++) {
+			AppliedRow row = catchUp(() -> this.follower.awaitExpected(anchor, confirmedRow), true);
+			if (row != null) {
+				return row;
 			}
 		}
-		catch (LogStoreException ex) {
-			throw new LogStoreException(ex.problem(), String.valueOf(ex.getMessage()), true, ex);
-		}
 		throw mismatch("The database has confirmed a row, but does not return it.", true);
+	}
+
+	private <T extends @Nullable Object> T catchUp(Supplier<T> read, boolean mayHaveCommitted) {
+		this.catchUp.attempting();
+		try {
+			return read.get();
+		}
+		catch (LogStoreException ex) {
+			throw new LogStoreException(ex.problem(), String.valueOf(ex.getMessage()), mayHaveCommitted, ex);
+		}
+		finally {
+			this.catchUp.succeeded();
+		}
 	}
 
 	/** After a failover, one of the connections may still lead to the former primary. */
@@ -271,7 +287,7 @@ final class LogAppender {
 		InstanceReport report();
 
 		/** Called for each acknowledged row, before the callbacks of its parts. */
-		void confirmed(AppliedRow row, long sentNanos);
+		void confirmed(AppliedRow row, Moment sent);
 
 	}
 

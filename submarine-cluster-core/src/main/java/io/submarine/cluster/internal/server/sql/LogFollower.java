@@ -1,6 +1,7 @@
 package io.submarine.cluster.internal.server.sql;
 
 import java.util.List;
+import java.util.Map;
 import java.util.concurrent.locks.ReentrantLock;
 
 import com.google.protobuf.ByteString;
@@ -8,6 +9,7 @@ import com.google.protobuf.InvalidProtocolBufferException;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 
+import io.submarine.cluster.internal.protocol.FormatLevel;
 import io.submarine.cluster.internal.protocol.RowContent;
 import io.submarine.cluster.internal.server.read.Replica;
 import io.submarine.cluster.internal.sqllog.LogRow;
@@ -22,7 +24,7 @@ import io.submarine.cluster.internal.support.concurrent.Loggers;
 
 /**
  * Reads the rows after the anchor and applies them to the replica. This class is
- * thread-safe, and only one poll runs at a time.
+ * thread-safe, and only one thread at a time reads a page of rows.
  */
 final class LogFollower {
 
@@ -55,6 +57,8 @@ final class LogFollower {
 
 	private volatile boolean resumed;
 
+	private volatile boolean tablesMissing;
+
 	private volatile @Nullable OwnRow own;
 
 	LogFollower(LogStore store, Replica replica, RowId anchor, int formatLevel, Listener listener, Ending.Holder end,
@@ -77,6 +81,11 @@ final class LogFollower {
 
 	Trouble trouble() {
 		return this.trouble;
+	}
+
+	/** Returns whether the last poll has failed because the tables are missing. */
+	boolean missesTables() {
+		return this.tablesMissing;
 	}
 
 	/** Returns the time since the start of the last complete poll. */
@@ -103,6 +112,7 @@ final class LogFollower {
 	/**
 	 * Applies the expected row unless another thread has done so. That takes a poll
 	 * unless the row directly follows the anchor whose existence its append has checked.
+	 * The rows after it are left to the next poll.
 	 * @param checked the anchor of the append
 	 * @param row the row as the database has confirmed it, with the index 0 if unknown
 	 * @return the applied row, or {@code null} if it is not visible
@@ -111,11 +121,8 @@ final class LogFollower {
 		boolean applied = false;
 		this.lock.lock();
 		try {
-			applied = this.anchor.equals(checked) && row.id().index() == checked.index() + 1 && apply(row);
-			if (expected() == null) {
-				poll();
-			}
-			return expected();
+			applied = this.anchor.equals(checked) && row.id().index() == checked.index() + 1
+					&& apply(row, knownContent(row));
 		}
 		finally {
 			this.lock.unlock();
@@ -123,6 +130,11 @@ final class LogFollower {
 				this.listener.published();
 			}
 		}
+		Page page = Page.MORE;
+		while (page == Page.MORE && expected() == null) {
+			page = readPage();
+		}
+		return expected();
 	}
 
 	private @Nullable AppliedRow expected() {
@@ -137,29 +149,41 @@ final class LogFollower {
 	 * @throws LogStoreException if a statement fails
 	 */
 	boolean poll() {
+		Page page = readPage();
+		while (page == Page.MORE) {
+			page = readPage();
+		}
+		return page == Page.LAST;
+	}
+
+	/**
+	 * Holds the lock for only one page, because a poll does not end while the other
+	 * instances write faster than this one reads.
+	 */
+	private Page readPage() {
 		long before = this.anchor.index();
 		this.lock.lock();
 		try {
-			while (!this.end.hasHappened()) {
-				long begun = this.clock.nanoTime();
-				this.trouble.attempting();
-				Page page = apply(fetch());
-				this.trouble.succeeded();
-				if (page == Page.LAST) {
-					if (stalenessNanos() > MAX_LAG_NANOS) {
-						this.resumedAtNanos = this.clock.nanoTime();
-						this.resumed = true;
-					}
-					this.currentAtNanos = begun;
-				}
-				if (page != Page.MORE) {
-					return page == Page.LAST;
-				}
+			if (this.end.hasHappened()) {
+				return Page.INCOMPLETE;
 			}
-			return false;
+			long begun = this.clock.nanoTime();
+			this.trouble.attempting();
+			Page page = apply(fetch());
+			this.trouble.succeeded();
+			this.tablesMissing = false;
+			if (page == Page.LAST) {
+				if (stalenessNanos() > MAX_LAG_NANOS) {
+					this.resumedAtNanos = this.clock.nanoTime();
+					this.resumed = true;
+				}
+				this.currentAtNanos = begun;
+			}
+			return page;
 		}
 		catch (LogStoreException ex) {
 			this.trouble.failed(String.valueOf(ex.getMessage()));
+			this.tablesMissing = ex.problem() == LogStoreException.Problem.MISSING_TABLES;
 			throw ex;
 		}
 		finally {
@@ -195,32 +219,64 @@ final class LogFollower {
 			return Page.INCOMPLETE;
 		}
 		long first = this.anchor.index();
-		for (LogRow row : rows.subList(1, rows.size())) {
+		Map<RowId, ByteString> fetched = Map.of();
+		for (int i = 1; i < rows.size(); i++) {
+			LogRow row = rows.get(i);
 			// MariaDB can show a row before its predecessor.
-			if (row.id().index() != this.anchor.index() + 1 || !apply(row)) {
+			boolean follows = row.id().index() == this.anchor.index() + 1;
+			ByteString known = knownContent(row);
+			if (follows && known == null && !fetched.containsKey(row.id())) {
+				fetched = fetchContents(rows.subList(i, rows.size()));
+			}
+			if (!follows || !apply(row, (known != null) ? known : fetched.get(row.id()))) {
 				return (this.anchor.index() != first) ? Page.MORE : Page.INCOMPLETE;
 			}
 		}
 		return (rows.size() > LogStore.POLL_ROWS) ? Page.MORE : Page.LAST;
 	}
 
-	private boolean apply(LogRow row) {
+	private @Nullable ByteString knownContent(LogRow row) {
 		OwnRow expected = this.own;
-		boolean isOwn = expected != null && expected.tag == row.id().tag();
-		ByteString bytes = (expected != null && isOwn) ? expected.content
-				: (row.content() != null) ? row.content() : this.store.content(row.id());
-		AppliedRow applied = (bytes != null && !this.end.hasHappened()) ? apply(row, bytes) : null;
-		if (expected != null && isOwn && applied != null) {
+		return (expected != null && expected.tag == row.id().tag()) ? expected.content : row.content();
+	}
+
+	/**
+	 * Fetches the content of the first row, and of as many further rows as the budget
+	 * allows. With a round trip for each row, a distant instance could never catch up
+	 * with a writer that is close to the database.
+	 */
+	private Map<RowId, ByteString> fetchContents(List<LogRow> rows) {
+		long first = rows.getFirst().id().index();
+		long last = first;
+		long bytes = 0;
+		for (LogRow row : rows) {
+			bytes += row.size();
+			if (bytes > LogStore.PAGE_BYTES) {
+				break;
+			}
+			last = (knownContent(row) == null) ? row.id().index() : last;
+		}
+		Map<RowId, ByteString> contents = this.store.contents(first, last);
+		// A long page is no sign of an outage as long as its statements succeed.
+		this.trouble.succeeded();
+		this.trouble.attempting();
+		return contents;
+	}
+
+	private boolean apply(LogRow row, @Nullable ByteString bytes) {
+		AppliedRow applied = (bytes != null && !this.end.hasHappened()) ? applyContent(row, bytes) : null;
+		OwnRow expected = this.own;
+		if (expected != null && expected.tag == row.id().tag() && applied != null) {
 			expected.applied = applied;
 		}
 		return applied != null;
 	}
 
-	private @Nullable AppliedRow apply(LogRow row, ByteString bytes) {
+	private @Nullable AppliedRow applyContent(LogRow row, ByteString bytes) {
 		long index = row.id().index();
 		try {
 			ClusterState before = this.replica.state();
-			RowContent content = Upgrade.withoutLateRow(RowContent.parseFrom(bytes), before);
+			RowContent content = withoutLateRow(RowContent.parseFrom(bytes), before);
 			Applied applied = ClusterStateMachine.applyRow(before, index, row.timeMillis(), content.getRenewalsList(),
 					content.getCommandsList());
 			int level = Math.max(content.getFormatLevel(), applied.state().formatLevel());
@@ -250,6 +306,16 @@ final class LogFollower {
 		return null;
 	}
 
+	/**
+	 * Returns the content to apply for a row, which is empty if an earlier release has
+	 * appended the row after the upgrade. Its writer cannot apply the upgrade, so it
+	 * never acknowledges that row.
+	 */
+	private static RowContent withoutLateRow(RowContent content, ClusterState before) {
+		boolean late = content.getFormatLevel() < FormatLevel.REQUIRED && before.formatLevel() >= FormatLevel.REQUIRED;
+		return late ? RowContent.getDefaultInstance() : content;
+	}
+
 	private enum Page {
 
 		LAST, MORE, INCOMPLETE
@@ -262,7 +328,7 @@ final class LogFollower {
 
 		private final ByteString content;
 
-		private @Nullable AppliedRow applied;
+		private volatile @Nullable AppliedRow applied;
 
 		OwnRow(long tag, ByteString content) {
 			this.tag = tag;

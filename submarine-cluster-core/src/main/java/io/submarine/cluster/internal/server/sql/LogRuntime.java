@@ -19,7 +19,6 @@ import io.submarine.cluster.internal.server.DataRequests;
 import io.submarine.cluster.internal.server.Instrumentation;
 import io.submarine.cluster.internal.server.StateChecksums;
 import io.submarine.cluster.internal.server.StateView;
-import io.submarine.cluster.internal.server.liveness.LogLiveness;
 import io.submarine.cluster.internal.server.read.Replica;
 import io.submarine.cluster.internal.server.read.StateReader;
 import io.submarine.cluster.internal.server.read.TopicRelay;
@@ -32,6 +31,7 @@ import io.submarine.cluster.internal.stats.DatabaseView;
 import io.submarine.cluster.internal.stats.ServerStats;
 import io.submarine.cluster.internal.support.concurrent.Clock;
 import io.submarine.cluster.internal.support.concurrent.Loggers;
+import io.submarine.cluster.internal.support.concurrent.Moment;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 
@@ -46,6 +46,9 @@ final class LogRuntime implements LogFollower.Listener, LogAppender.Host {
 
 	/** Shorter failures are left to the retries, and do not change the status. */
 	private static final Duration TOLERATED = Duration.ofSeconds(2);
+
+	private static final String BEHIND = "This instance is catching up with the writes of the other instances. "
+			+ "If that persists, give it more CPU time or a faster connection to the database.";
 
 	private static final Duration READ_RETRY = Duration.ofMillis(50);
 
@@ -96,6 +99,8 @@ final class LogRuntime implements LogFollower.Listener, LogAppender.Host {
 
 	private final Announcer announcer;
 
+	private final Renewals renewals;
+
 	/** The index at which this instance had caught up, or 0 while it replays the log. */
 	private volatile long joinedIndex;
 
@@ -118,8 +123,9 @@ final class LogRuntime implements LogFollower.Listener, LogAppender.Host {
 		this.poller = new LogPoller(this.follower, this.appender, this.instances, context.store(), threads.reader(),
 				threads.polls());
 		this.announcer = new Announcer(context.store(), this.instances, threads.writer());
-		this.commits = new GroupCommit(settings.writes(), threads.timer(),
-				new CommandWriter(this.appender, this.replica, instrumentation));
+		this.renewals = new Renewals(context, this.replica, this.follower, this.appender, this.end, threads.renewer());
+		this.commits = new GroupCommit(settings.writes(), threads.timer(), new CommandWriter(this.appender,
+				this.replica, this.instances, new BulkPacing(clock.nanoTime()), threads.timer(), instrumentation));
 		this.reader = new StateReader(this.replica, () -> this.replica.state().history(), this.poller,
 				(read) -> threads.timer().schedule(read, READ_RETRY), threads.readers(), threads.streams(), READ_ROUND,
 				() -> {
@@ -234,14 +240,16 @@ final class LogRuntime implements LogFollower.Listener, LogAppender.Host {
 	}
 
 	@Override
-	public void confirmed(AppliedRow row, long sentNanos) {
+	public void confirmed(AppliedRow row, Moment sent) {
 		this.effects.countEvents(row.applied().replies());
-		this.announcer.confirmed(row, sentNanos);
+		this.renewals.confirmed(row, sent);
+		this.announcer.confirmed(row, sent.nanos());
 	}
 
 	/** Runs the periodic checks, and returns the nanoseconds until the next call. */
 	long tick() {
 		this.appender.tick();
+		this.renewals.tick();
 		this.reader.tick();
 		this.topics.relay().expire();
 		return this.housekeeper.tick();
@@ -251,16 +259,18 @@ final class LogRuntime implements LogFollower.Listener, LogAppender.Host {
 	@Nullable String problem() {
 		Trouble polls = this.follower.trouble();
 		Trouble appends = this.appender.trouble();
-		return appends.lastsLongerThan(TOLERATED) ? appends.cause()
-				: polls.lastsLongerThan(TOLERATED) ? polls.cause() : null;
+		if (appends.lastsLongerThan(TOLERATED)) {
+			boolean behind = this.appender.isCatchingUpLongerThan(Duration.ZERO) && !appends.hasFailed()
+					&& !polls.lastsLongerThan(TOLERATED.dividedBy(2));
+			return behind ? BEHIND : appends.cause();
+		}
+		return polls.lastsLongerThan(TOLERATED) ? polls.cause() : null;
 	}
 
-	/** Renews leases with the next row, and responds once that row is confirmed. */
+	/** Renews leases, and responds once the renewal is confirmed. */
 	void keepAlive(KeepAlive request, Consumer<KeepAliveReply> onRenewed, Consumer<Refusal> onRefused) {
 		this.context.instrumentation().heartbeatsReceived(request.getHeartbeatsCount());
-		this.appender.submit(
-				(row) -> row.addAllRenewals(request.getLeaseIdsList()).addAllHeartbeats(request.getHeartbeatsList()),
-				(row) -> onRenewed.accept(LogLiveness.reply(request, row.state())), onRefused);
+		this.renewals.renew(request, onRenewed, onRefused);
 	}
 
 	/** Tells the other instances not to wait for this one. */

@@ -22,13 +22,14 @@ import io.submarine.cluster.internal.support.concurrent.Ticker;
  * @param reader polls
  * @param maintenance compacts the log and computes checksums
  * @param timer runs tasks that must not wait for the database
+ * @param renewer renews leases while the writer is catching up with the log
  * @param readers completes reads that had to wait
  * @param streams serves change feeds, scans and topics
  * @param polls schedules the periodic polls on the reader
  * @param ticks schedules the periodic checks on the timer
  */
-record LogThreads(Loop writer, Loop reader, Loop maintenance, Loop timer, Pool readers, Pool streams, Ticker polls,
-		Ticker ticks) {
+record LogThreads(Loop writer, Loop reader, Loop maintenance, Loop timer, Pool renewer, Pool readers, Pool streams,
+		Ticker polls, Ticker ticks) {
 
 	private static final Duration CLOSE_LIMIT = Duration.ofSeconds(1);
 
@@ -38,6 +39,7 @@ record LogThreads(Loop writer, Loop reader, Loop maintenance, Loop timer, Pool r
 		Loop timer = scheduler.newLoop("cluster-log-timer" + suffix);
 		return new LogThreads(scheduler.newLoop("cluster-log-writer" + suffix), reader,
 				scheduler.newLoop("cluster-log-maintenance" + suffix), timer,
+				scheduler.newPool("cluster-log-renewer" + suffix, 1),
 				scheduler.newPool("cluster-log-reads" + suffix, 2),
 				scheduler.newPool("cluster-log-streams" + suffix, 2),
 				new Ticker(reader, LogPoller.MIN_INTERVAL_NANOS, LogPoller.MAX_INTERVAL_NANOS),
@@ -52,6 +54,7 @@ record LogThreads(Loop writer, Loop reader, Loop maintenance, Loop timer, Pool r
 		List<Loop> loops = List.of(this.timer, this.writer, this.reader, this.maintenance);
 		await(CompletableFuture.allOf(loops.stream().map(LogThreads::closeWhenIdle).toArray(CompletableFuture[]::new)));
 		loops.forEach((loop) -> loop.close(CLOSE_LIMIT));
+		this.renewer.stop(CLOSE_LIMIT);
 		this.readers.stop(CLOSE_LIMIT);
 		this.streams.stop(CLOSE_LIMIT);
 	}

@@ -8,6 +8,8 @@
  * has confirmed the commit and the row has been applied.</li>
  * <li>{@code LogFollower} applies the rows of all instances, and {@code LogPoller}
  * decides when it polls.</li>
+ * <li>{@code Renewals} keeps the leases alive while the instance is behind the log, and
+ * {@code BulkPacing} keeps large writes from delaying the renewals of all instances.</li>
  * <li>{@code Instances} derives from the rows which instances are running. The oldest one
  * is the <em>housekeeper</em>, which expires leases and entries, sets the limits and runs
  * the {@code Compactor}. Every such step is safe if two instances take it.</li>
@@ -25,7 +27,7 @@
  * <p>
  * <b>Threading.</b> One loop appends, one polls, and one compacts. A fourth loop runs the
  * timers and never waits for the database. A row is applied by whichever of the first two
- * loops sees it first.
+ * loops sees it first. While the first loop is catching up, another thread renews leases.
  * <p>
  * <b>Failure handling.</b> A failed statement is retried for as long as the instance
  * runs. The client resends a write whose outcome is unknown, as it does with Raft. An

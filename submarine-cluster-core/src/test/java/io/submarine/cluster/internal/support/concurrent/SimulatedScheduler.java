@@ -97,7 +97,8 @@ public final class SimulatedScheduler implements Scheduler, Clock {
 		Queue<Event> events = this.timeline.events;
 		while (!done.getAsBoolean()) {
 			if (events.isEmpty() || events.peek().due > end) {
-				this.timeline.now = end;
+				// A task that blocks may have advanced the time beyond the end.
+				this.timeline.now = Math.max(this.timeline.now, end);
 				return done.getAsBoolean();
 			}
 			Event next = events.remove();
@@ -201,6 +202,11 @@ public final class SimulatedScheduler implements Scheduler, Clock {
 
 	private final class SimulatedLoop implements Loop {
 
+		/** The tasks that became due while a task was blocking by advancing the time. */
+		private final List<Event> blocked = new ArrayList<>();
+
+		private boolean running;
+
 		private boolean closed;
 
 		@Override
@@ -229,11 +235,27 @@ public final class SimulatedScheduler implements Scheduler, Clock {
 					// is not due yet.
 					time.events.add(event[0].at(time.now + (due - nanoTime()), ++time.count));
 				}
+				else if (this.running) {
+					this.blocked.add(event[0]);
+				}
 				else if (!this.closed) {
-					task.run();
+					run(task);
 				}
 			});
 			return () -> event[0].cancelled = true;
+		}
+
+		private void run(Runnable task) {
+			this.running = true;
+			try {
+				task.run();
+			}
+			finally {
+				this.running = false;
+				Timeline time = SimulatedScheduler.this.timeline;
+				this.blocked.forEach((event) -> time.events.add(event.at(time.now, ++time.count)));
+				this.blocked.clear();
+			}
 		}
 
 		@Override
