@@ -16,6 +16,11 @@ import io.submarine.cluster.internal.support.concurrent.Loop;
  * Rows that follow each other closely therefore share a notification. The first row after
  * a pause does not wait for others, because its writer may be waiting for an answer. This
  * class must be used on the loop of the appender.
+ * <p>
+ * A row is not announced if its append has taken longer than the others need to find it
+ * with their periodic poll. When all instances write, the cost of the notifications grows
+ * with the square of their number. That load would slow down the appends, and thus the
+ * renewals of leases, even further.
  */
 final class Announcer {
 
@@ -49,7 +54,8 @@ final class Announcer {
 
 	void confirmed(AppliedRow row, long sentNanos) {
 		boolean awaited = row.state().revision() != row.before().revision() || row.content().getTopicItemsCount() > 0;
-		if (awaited && !this.instances.isAlone()) {
+		if (awaited && this.loop.clock().nanoTime() - sentNanos <= LogPoller.MAX_INTERVAL_NANOS
+				&& !this.instances.isAlone()) {
 			boolean inSeries = sentNanos - this.idleSinceNanos < PAUSE_NANOS;
 			this.idleSinceNanos = this.loop.clock().nanoTime();
 			this.seriesEndNanos = this.idleSinceNanos + (inSeries ? PAUSE_NANOS : 0);
