@@ -93,14 +93,4 @@ record Upgrade(LogContext context, LogFollower follower, Replica replica, Ending
 				context.settings().displayName(), upgraded.formatLevel());
 	}
 
-	/**
-	 * Returns the content to apply for a row, which is empty if an earlier release has
-	 * appended the row after the upgrade. Its writer cannot apply the upgrade, so it
-	 * never acknowledges that row.
-	 */
-	static RowContent withoutLateRow(RowContent content, ClusterState before) {
-		boolean late = content.getFormatLevel() < FormatLevel.REQUIRED && before.formatLevel() >= FormatLevel.REQUIRED;
-		return late ? RowContent.getDefaultInstance() : content;
-	}
-
 }
