@@ -7,6 +7,9 @@ import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 
+import io.submarine.cluster.NotAppliedException;
+import io.submarine.cluster.lock.ClusterLock;
+import io.submarine.cluster.lock.ClusterLocks;
 import io.submarine.cluster.testing.InBothModes;
 import io.submarine.cluster.testing.Instances;
 import net.javacrumbs.shedlock.core.LockConfiguration;
@@ -25,6 +28,11 @@ import org.junit.jupiter.api.extension.RegisterExtension;
 import org.springframework.boot.test.system.CapturedOutput;
 import org.springframework.boot.test.system.OutputCaptureExtension;
 import org.springframework.context.ConfigurableApplicationContext;
+import org.springframework.context.annotation.Bean;
+import org.springframework.jdbc.datasource.DriverManagerDataSource;
+import org.springframework.jdbc.support.JdbcTransactionManager;
+import org.springframework.transaction.support.TransactionTemplate;
+import org.springframework.util.ClassUtils;
 
 import static io.submarine.cluster.testing.Instances.await;
 import static org.assertj.core.api.Assertions.assertThat;
@@ -42,7 +50,8 @@ class ClusterLockProviderTests {
 	private static final Duration HOUR = Duration.ofHours(1);
 
 	@RegisterExtension
-	final Instances instances = new Instances(ClusterLockProviderAutoConfiguration.class);
+	final Instances instances = new Instances(ClusterLockProviderAutoConfiguration.class, ClassUtils
+		.resolveClassName("io.submarine.cluster.internal.integration.locking.ClusterLockedAutoConfiguration", null));
 
 	private LockProvider provider() {
 		return this.instances.start().getBean(LockProvider.class);
@@ -99,6 +108,21 @@ class ClusterLockProviderTests {
 	}
 
 	@Test
+	void transactionOfATaskDoesNotCommitAfterItsLockIsLost() {
+		ConfigurableApplicationContext context = this.instances.start(Database.class);
+		TransactionTemplate transactions = new TransactionTemplate(context.getBean(JdbcTransactionManager.class));
+		SimpleLock lock = context.getBean(LockProvider.class).lock(task(HOUR, Duration.ZERO)).orElseThrow();
+		// The task's lock hides its state, but is lost together with any other lock.
+		try (ClusterLock probe = context.getBean(ClusterLocks.class).acquire("probe")) {
+			this.instances.endLeaseOf("shedlock/task");
+			await().until(() -> !probe.isHeld());
+		}
+		assertThatExceptionOfType(NotAppliedException.class).isThrownBy(() -> transactions.execute((_) -> true))
+			.withMessageContaining("not committed");
+		lock.unlock();
+	}
+
+	@Test
 	void lockThrowsALockExceptionWhenTheClusterIsStopped() {
 		ConfigurableApplicationContext context = this.instances.start();
 		context.stop();
@@ -110,6 +134,15 @@ class ClusterLockProviderTests {
 	@Test
 	void customLockProviderBeanReplacesTheDefault() {
 		assertThat(this.instances.start(OwnProvider.class).getBean(LockProvider.class)).isInstanceOf(OwnProvider.class);
+	}
+
+	static class Database {
+
+		@Bean
+		JdbcTransactionManager transactionManager() {
+			return new JdbcTransactionManager(new DriverManagerDataSource("jdbc:h2:mem:"));
+		}
+
 	}
 
 	static class OwnProvider implements LockProvider {
