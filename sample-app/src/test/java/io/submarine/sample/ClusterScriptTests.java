@@ -131,6 +131,8 @@ class ClusterScriptTests {
 		Path file = this.app.resolve(".cluster/authorization");
 		assertThat(file).content().matches("Authorization: Bearer [0-9a-f]{48}\n");
 		assertThat(Files.getPosixFilePermissions(file)).isEqualTo(PosixFilePermissions.fromString("rw-------"));
+		assertThat(Files.getPosixFilePermissions(this.app.resolve(".cluster")))
+			.isEqualTo(PosixFilePermissions.fromString("rwx------"));
 		String token = Files.readString(file).replace("Authorization: Bearer ", "").strip();
 		assertThat(run(0, "logs", "interp")).doesNotContain(token);
 		run("start", "1");

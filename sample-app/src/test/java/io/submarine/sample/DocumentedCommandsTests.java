@@ -29,12 +29,14 @@ class DocumentedCommandsTests {
 	/** Matches an indented code block that follows an empty line. */
 	private static final Pattern COMMANDS = Pattern.compile("(?<=\n\n)(?: {4}[^\n]+\n)+");
 
+	private static final String TOKEN_OPTION = "-H @sample-app/.cluster/authorization ";
+
 	/** Commands that run on any machine. */
 	private static final Set<String> SHELL = Set.of("export", "openssl", "umask");
 
 	/**
 	 * Runs the curl commands against a sample server, and also runs the portable shell
-	 * commands. All other commands must invoke an executable script, Maven, Java or Git.
+	 * commands. The curl commands of the sample's README must send the token. All other commands must invoke an executable script, Maven, Java or Git.
 	 */
 	@Test
 	void shellCommandsInTheGuidesSucceedAgainstTheSampleApplication(@TempDir Path folder) throws Exception {
@@ -45,9 +47,12 @@ class DocumentedCommandsTests {
 				for (String command : commands(page)) {
 					String program = command.replaceFirst(" .*", "");
 					if (program.equals("curl")) {
+						if (page.startsWith(ROOT.resolve("sample-app")) && !command.contains("/actuator/health")) {
+							assertThat(command).contains(TOKEN_OPTION);
+						}
 						run(command.replaceAll("http://[^/]+/", server.uri("/").toString())
 							.replaceAll(" &$", "")
-							.replace("-H @sample-app/.cluster/authorization ", "")
+							.replace(TOKEN_OPTION, "")
 							.replace("/var/backups", folder.toString()));
 					}
 					else if (SHELL.contains(program)) {

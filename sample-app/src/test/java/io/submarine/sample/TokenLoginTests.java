@@ -13,6 +13,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 import org.springframework.boot.test.system.CapturedOutput;
 import org.springframework.boot.test.system.OutputCaptureExtension;
@@ -55,8 +56,11 @@ class TokenLoginTests {
 	@CsvSource({ "POST, /api/notes", "PUT, /api/notes/n", "POST, /api/notes/n/run/p", "POST, /api/interpreters",
 			"PUT, /api/metadata/runs/n/p", "PUT, /api/metadata/notes/paragraphs/n/p", "POST, /api/transactions",
 			"POST, /api/events/test", "POST, /actuator/cluster/submarine-server/snapshot", "GET, /ws", "GET, /",
-			"GET, /actuator/clusterbackup/submarine-server" })
-	void everyRouteToRunningCodeNeedsTheToken(String method, String path) {
+			"GET, /actuator/clusterbackup/submarine-server", "GET, /api/notes", "GET, /api/notes/n",
+			"GET, /api/metadata", "GET, /api/metadata/a", "GET, /api/metadata-watch", "GET, /api/events",
+			"GET, /api/members", "GET, /api/cluster", "GET, /actuator", "GET, /actuator/info", "GET, /actuator/cluster",
+			"GET, /actuator/prometheus", "GET, /css/base.css", "GET, /actuator/health/../../api/notes" })
+	void everythingExceptHealthNeedsTheTokenOnLoopback(String method, String path) {
 		byte[] body = "{}".getBytes(StandardCharsets.UTF_8);
 		problem(server.send(method, path, body), 401);
 		problem(server.send(method, path, body, "Authorization", "Bearer " + "0".repeat(48)), 401);
@@ -71,11 +75,31 @@ class TokenLoginTests {
 	}
 
 	@Test
-	void loopbackPortAcceptsWritesWithTheTokenAndReadsWithoutIt() {
-		assertThat(server.put("/api/metadata/a", "1", "Authorization", "Bearer " + token).statusCode()).isEqualTo(201);
-		assertThat(server.get("/api/metadata/a").statusCode()).isEqualTo(200);
-		await().until(() -> server.get("/api/metadata").body().contains("logins/"));
-		assertThat(server.get("/api/metadata").body()).doesNotContain(token);
+	void tokenAllowsWritesAndReadsAndIsNotStored() {
+		String bearer = "Bearer " + token;
+		assertThat(server.put("/api/metadata/a", "1", "Authorization", bearer).statusCode()).isEqualTo(201);
+		assertThat(server.get("/api/metadata/a", "Authorization", bearer).statusCode()).isEqualTo(200);
+		await().until(() -> server.get("/api/metadata", "Authorization", bearer).body().contains("logins/"));
+		assertThat(server.get("/api/metadata", "Authorization", bearer).body()).doesNotContain(token);
+	}
+
+	@ParameterizedTest
+	@ValueSource(strings = { "+", "%20", "%0A", "%C2%A0" })
+	void whiteSpaceAroundATokenIsIgnored(String space) {
+		HttpResponse<String> login = server.get("/?token=" + space + token + space, "Accept", "text/html");
+		assertThat(login.headers().firstValue("Location").orElseThrow()).endsWith("/");
+		assertThat(login.headers().firstValue("Set-Cookie").orElseThrow()).contains("=" + token + ";");
+	}
+
+	@ParameterizedTest
+	@ValueSource(strings = { "wrong", "", "+" })
+	void wrongTokenIsRemovedFromTheAddressAndExplained(String wrong) {
+		HttpResponse<String> refused = server.get("/cluster.html?a=b&token=" + wrong, "Accept", "text/html");
+		assertThat(refused.headers().firstValue("Set-Cookie")).isEmpty();
+		assertThat(refused.headers().firstValue("Location").orElseThrow()).endsWith("/cluster.html?a=b&login=invalid");
+		HttpResponse<String> form = server.get("/cluster.html?a=b&login=invalid", "Accept", "text/html");
+		assertThat(form.statusCode()).isEqualTo(401);
+		assertThat(form.body()).contains("That token is not valid");
 	}
 
 	@Test
@@ -91,8 +115,8 @@ class TokenLoginTests {
 	}
 
 	@Test
-	void instanceOnAllAddressesOpensOnlyHealthAndAcceptsTheTokenOfAnotherServer() {
-		try (SampleServer open = SampleServer.start(LOGIN, ADDRESS, "server.address=0.0.0.0",
+	void interpreterOpensOnlyHealthAndAcceptsTheTokenOfAnotherServer() {
+		try (SampleServer open = SampleServer.start(LOGIN, ADDRESS,
 				"spring.profiles.active=interpreter", "submarine.interpreter.group-id=one")) {
 			awaitReady(open);
 			for (String path : new String[] { "/api/notes", "/api/events", "/interpreter", "/actuator/cluster",

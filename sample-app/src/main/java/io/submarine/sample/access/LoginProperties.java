@@ -21,6 +21,7 @@ record LoginProperties(@DefaultValue("token") Login login, @Nullable String toke
 	private static final String FORMAT = "[A-Za-z0-9_-]{16,200}";
 
 	LoginProperties {
+		token = (token != null) ? token.strip() : null;
 		if (token != null && !token.matches(FORMAT)) {
 			throw new IllegalArgumentException("The value of sample.token must consist of 16 to 200 letters, "
 					+ "digits, '-' or '_'. You can generate a token with 'openssl rand -hex 24'.");

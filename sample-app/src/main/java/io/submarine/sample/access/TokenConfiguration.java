@@ -1,14 +1,11 @@
 package io.submarine.sample.access;
 
-import java.net.InetAddress;
-
 import io.submarine.sample.cluster.Clusters;
 
 import org.springframework.beans.factory.annotation.Qualifier;
 import org.springframework.boot.actuate.autoconfigure.web.server.ManagementPortType;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnExpression;
 import org.springframework.boot.context.properties.EnableConfigurationProperties;
-import org.springframework.boot.web.server.autoconfigure.ServerProperties;
 import org.springframework.context.annotation.Bean;
 import org.springframework.context.annotation.Configuration;
 import org.springframework.context.annotation.Profile;
@@ -32,19 +29,13 @@ class TokenConfiguration {
 	}
 
 	@Bean
-	TokenFilter tokenFilter(Tokens tokens, ServerProperties server, Environment environment,
+	TokenFilter tokenFilter(Tokens tokens, Environment environment,
 			@Qualifier("handlerExceptionResolver") HandlerExceptionResolver problems) {
 		if (ManagementPortType.get(environment) == ManagementPortType.DIFFERENT) {
 			throw new IllegalStateException("The login with a token cannot protect a separate management port. "
 					+ "Remove management.server.port, or use the Spring profile 'secured'.");
 		}
-		InetAddress address = server.getAddress();
-		// An allowed origin indicates a proxy, through which other machines reach the
-		// loopback port.
-		boolean loopback = address != null && address.isLoopbackAddress()
-				&& environment.getProperty("sample.allowed-origins", "").isBlank()
-				&& !environment.containsProperty("sample.allowed-origins[0]");
-		return new TokenFilter(tokens, loopback, problems);
+		return new TokenFilter(tokens, problems);
 	}
 
 }

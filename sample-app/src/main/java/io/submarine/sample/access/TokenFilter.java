@@ -1,14 +1,18 @@
 package io.submarine.sample.access;
 
 import java.io.IOException;
+import java.net.URLDecoder;
+import java.nio.charset.StandardCharsets;
 import java.security.Principal;
 import java.util.Optional;
 import java.util.Set;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 import io.submarine.cluster.ClusterException;
+import io.submarine.sample.access.LoginPage.Refusal;
 import jakarta.servlet.FilterChain;
 import jakarta.servlet.ServletException;
 import jakarta.servlet.http.Cookie;
@@ -17,7 +21,6 @@ import jakarta.servlet.http.HttpServletRequestWrapper;
 import jakarta.servlet.http.HttpServletResponse;
 import org.jspecify.annotations.Nullable;
 
-import org.springframework.core.io.ClassPathResource;
 import org.springframework.http.HttpHeaders;
 import org.springframework.http.HttpStatus;
 import org.springframework.http.MediaType;
@@ -31,8 +34,8 @@ import org.springframework.web.util.WebUtils;
  * Requires a token in the query, in the {@code Authorization} header or in a cookie. A
  * link with a token sets that cookie.
  * <p>
- * Every write needs the token, because notes, runs and the hashes of tokens are ordinary
- * entries and events, so that many different writes can make an interpreter run code.
+ * Only the health endpoint is open. Loopback is no exception, because every user of the
+ * machine can connect to it.
  */
 final class TokenFilter extends OncePerRequestFilter {
 
@@ -42,30 +45,27 @@ final class TokenFilter extends OncePerRequestFilter {
 
 	private static final Pattern HEALTH = Pattern.compile("/actuator/health(/[A-Za-z/-]*)?");
 
-	private static final Pattern OPEN_ON_LOOPBACK = Pattern
-		.compile("/api/.*|/interpreter|/actuator(/info|/prometheus|/cluster|/cluster/.*)?");
-
 	private static final Pattern QUERY = Pattern.compile("(?:^|&)token=([^&]*)");
 
 	private static final Pattern HEADER = Pattern.compile("(?i)^Bearer +(.*)");
 
-	private final Tokens tokens;
+	private static final Pattern SPACE = Pattern.compile("[\\h\\v]");
 
-	private final boolean loopback;
+	private final Tokens tokens;
 
 	private final HandlerExceptionResolver problems;
 
-	TokenFilter(Tokens tokens, boolean loopback, HandlerExceptionResolver problems) {
+	private final LoginPage loginPage = new LoginPage();
+
+	TokenFilter(Tokens tokens, HandlerExceptionResolver problems) {
 		this.tokens = tokens;
-		this.loopback = loopback;
 		this.problems = problems;
 	}
 
 	@Override
 	protected void doFilterInternal(HttpServletRequest request, HttpServletResponse response, FilterChain chain)
 			throws ServletException, IOException {
-		// Looking up a request parameter would consume the body as form data.
-		String linked = find(QUERY, request.getQueryString());
+		String linked = linkedToken(request);
 		if (linked.isEmpty() && isOpen(request)) {
 			chain.doFilter(request, response);
 			return;
@@ -77,7 +77,7 @@ final class TokenFilter extends OncePerRequestFilter {
 		catch (ClusterException ex) {
 			if (isNavigation(request)) {
 				// The user can still enter this server's own token.
-				refuse(request, response);
+				askForToken(request, response, Refusal.UNCHECKED);
 			}
 			else {
 				this.problems.resolveException(request, response, null, ex);
@@ -98,11 +98,8 @@ final class TokenFilter extends OncePerRequestFilter {
 						.build()
 						.toString());
 		}
-		if (!linked.isEmpty() && isNavigation(request)) {
-			// Removes the token from the address bar, from which users copy links.
-			String rest = QUERY.matcher(request.getQueryString()).replaceAll("").replaceFirst("^&", "");
-			response
-				.sendRedirect(request.getRequestURI().replaceFirst("^/+", "/") + (rest.isEmpty() ? "" : "?" + rest));
+		if (isNavigation(request) && hasTokenParameter(request)) {
+			redirectWithoutToken(request, response, "");
 			return;
 		}
 		chain.doFilter(new LoggedIn(request, new TokenUser(token.get())), response);
@@ -112,10 +109,49 @@ final class TokenFilter extends OncePerRequestFilter {
 	 * Matches the path as it was sent, because Spring MVC also selects the handler
 	 * without resolving {@code ..} segments.
 	 */
-	private boolean isOpen(HttpServletRequest request) {
-		String path = request.getRequestURI();
-		return READS.contains(request.getMethod())
-				&& (HEALTH.matcher(path).matches() || (this.loopback && OPEN_ON_LOOPBACK.matcher(path).matches()));
+	private static boolean isOpen(HttpServletRequest request) {
+		return READS.contains(request.getMethod()) && HEALTH.matcher(request.getRequestURI()).matches();
+	}
+
+	/**
+	 * Returns the token in the query, without the white space that users copy along with
+	 * it. Looking up a request parameter would consume the body as form data.
+	 */
+	private static String linkedToken(HttpServletRequest request) {
+		String encoded = find(QUERY, request.getQueryString());
+		try {
+			return SPACE.matcher(URLDecoder.decode(encoded, StandardCharsets.UTF_8)).replaceAll("");
+		}
+		catch (IllegalArgumentException ex) {
+			// The text contains a stray '%', so it is refused like any other wrong token.
+			return encoded;
+		}
+	}
+
+	private static boolean hasTokenParameter(HttpServletRequest request) {
+		return request.getQueryString() != null && QUERY.matcher(request.getQueryString()).find();
+	}
+
+	/**
+	 * Removes the token from the address bar, from which users copy links. A refused
+	 * token is removed too, because it may be almost right, or valid for another cluster.
+	 */
+	private static void redirectWithoutToken(HttpServletRequest request, HttpServletResponse response, String parameter)
+			throws IOException {
+		String query = Stream.concat(Stream.of(request.getQueryString().split("&")), Stream.of(parameter))
+			.filter((part) -> !part.isEmpty() && !part.startsWith("token="))
+			.collect(Collectors.joining("&"));
+		response.sendRedirect(request.getRequestURI().replaceFirst("^/+", "/") + (query.isEmpty() ? "" : "?" + query));
+	}
+
+	private void askForToken(HttpServletRequest request, HttpServletResponse response, Refusal refusal)
+			throws IOException {
+		if (hasTokenParameter(request)) {
+			redirectWithoutToken(request, response, refusal.parameter());
+		}
+		else {
+			this.loginPage.send(request, response);
+		}
 	}
 
 	private Optional<String> validToken(HttpServletRequest request, String linked) {
@@ -129,14 +165,11 @@ final class TokenFilter extends OncePerRequestFilter {
 	}
 
 	private void refuse(HttpServletRequest request, HttpServletResponse response) throws IOException {
-		response.setHeader(HttpHeaders.WWW_AUTHENTICATE, "Bearer");
 		if (isNavigation(request)) {
-			response.setStatus(HttpStatus.UNAUTHORIZED.value());
-			response.setContentType(MediaType.TEXT_HTML_VALUE);
-			response.getOutputStream()
-				.write(new ClassPathResource("login.html", TokenFilter.class).getContentAsByteArray());
+			askForToken(request, response, Refusal.INVALID);
 			return;
 		}
+		response.setHeader(HttpHeaders.WWW_AUTHENTICATE, "Bearer");
 		this.problems.resolveException(request, response, null,
 				new ResponseStatusException(HttpStatus.UNAUTHORIZED,
 						"The request was rejected because it has no valid token. Send the header "
