@@ -16,7 +16,11 @@ const PAUSE = 2000;
 const START_LIMIT = 60000;
 
 const connection = new Connection();
-showStatus(connection);
+showStatus(connection, {
+	readOnly: 'The cluster is read-only',
+	outage: 'Interpreters cannot be started or stopped until the cluster recovers.',
+	forbidden: 'Your user can view this page, but cannot start or stop interpreters.',
+});
 
 /**
  * REST calls always go to the server that served this page. If the WebSocket fails over to another server, load
@@ -33,6 +37,9 @@ async function call(method, path, body) {
 	const answer = await response.text();
 	if (!response.ok) {
 		const problem = answer.startsWith('{') ? JSON.parse(answer) : {};
+		if (problem.outcome === 'UNKNOWN') {
+			throw new Error('The cluster has not confirmed the change, so it may or may not have been made. Check the list of interpreters.');
+		}
 		throw new Error(problem.detail ?? problem.title ?? `The server responded with status ${response.status}.`);
 	}
 	return answer ? JSON.parse(answer) : null;

@@ -1,4 +1,4 @@
-import { isLoggedOut, loginQuery, openBestLink } from './link.js';
+import { loginQuery, openBestLink, whyNoLink } from './link.js';
 
 const HEARTBEAT_MILLIS = 2000;
 const TIMEOUT_MILLIS = 8000;
@@ -92,7 +92,7 @@ export class Connection extends EventTarget {
 				this.#addresses = [...this.#addresses.filter((address) => address !== link.address), link.address];
 			}
 			else {
-				this.#know({ ...this.cluster, status: await isLoggedOut() ? 'LOGGED_OUT' : 'CONNECTING', loading: false });
+				this.#know({ ...this.cluster, status: await whyNoLink(), loading: false });
 				await new Promise((resolve) => setTimeout(resolve, PAUSE));
 			}
 		}

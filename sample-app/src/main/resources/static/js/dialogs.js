@@ -1,14 +1,16 @@
-import { el } from './dom.js';
+import { el, rescueFocus } from './dom.js';
 
 /**
  * Shows a modal dialog. Resolves with the value of the button that closed the dialog, or with '' if the dialog was
  * dismissed.
  */
 function show(dialog) {
+	const opener = document.activeElement;
 	document.body.append(dialog);
 	dialog.showModal();
 	return new Promise((resolve) => dialog.addEventListener('close', () => {
 		dialog.remove();
+		rescueFocus(opener);
 		resolve(dialog.returnValue);
 	}));
 }

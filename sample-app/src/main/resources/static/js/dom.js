@@ -59,3 +59,26 @@ export function arrange(parent, children) {
 		focused.focus({ preventScroll: true });
 	}
 }
+
+/**
+ * Moves the focus to the fallback if the element that had the focus has been removed or hidden. The browser would move
+ * it to the start of the page.
+ */
+export function rescueFocus(previous, fallback = document.querySelector('main')) {
+	if ([previous, document.body].includes(document.activeElement) && !previous.checkVisibility({ visibilityProperty: true })) {
+		fallback.focus({ preventScroll: true });
+	}
+}
+
+/**
+ * Makes a double click on a button count as one click. The second click would repeat the action, or press the button
+ * that has appeared in its place, such as Cancel after Run.
+ */
+export function ignoreDoubleClicks() {
+	addEventListener('click', (event) => {
+		if (event.detail > 1 && event.target.closest('button')) {
+			event.preventDefault();
+			event.stopPropagation();
+		}
+	}, { capture: true });
+}

@@ -1,4 +1,4 @@
-import { el } from './dom.js';
+import { el, rescueFocus } from './dom.js';
 import { NAME } from './draft.js';
 
 /**
@@ -27,11 +27,14 @@ export class DraftView {
 	show() {
 		this.#showText();
 		const { conflict, problem } = this.draft;
-		if (conflict !== this.#shownConflict || problem !== this.#shownProblem) {
+		// Each failed attempt creates a new problem. Rendering it again would interrupt a click.
+		if (conflict !== this.#shownConflict || problem?.message !== this.#shownProblem?.message) {
+			const focused = document.activeElement;
 			this.#shownConflict = conflict;
 			this.#shownProblem = problem;
 			this.notice.hidden = !conflict && !problem;
 			this.notice.replaceChildren(...(this.notice.hidden ? [] : this.#parts(conflict, problem)));
+			rescueFocus(focused, this.#field);
 		}
 	}
 
@@ -62,7 +65,10 @@ export class DraftView {
 		const choose = (label, action, className = '') => el('button', { type: 'button', className, textContent: label, onclick: action });
 		const discard = choose('Discard my text', () => this.#actions.discard(draft));
 		if (!conflict) {
-			return [el('p', { textContent: `Your text has not been saved. ${problem}` }), el('menu', {}, discard)];
+			return problem.outage
+				? [el('p', { textContent: 'The cluster is not responding. Your text is kept in this tab, and the page keeps trying to save it.' })]
+				: [el('p', { textContent: `Your text has not been saved. ${problem.message}` }),
+					el('menu', {}, choose('Try again', () => draft.save(), 'primary'), discard)];
 		}
 		const { text } = conflict;
 		if (text === null) {

@@ -25,13 +25,22 @@ export class Draft extends EventTarget {
 	conflict = null;
 
 	/**
-	 * The error message from the last failed save, or null. Cluster-wide outages are not reported here, because the
-	 * banner shows them.
+	 * The error from the last failed save as {message, outage}, or null. Outages that the banner shows are not reported
+	 * here.
 	 */
 	problem = null;
 
-	/** The position at which the paragraph still has to be inserted, or null if the paragraph has been stored. */
-	index;
+	/** Whether the paragraph still has to be inserted into the stored note. */
+	isNew;
+
+	/**
+	 * The IDs of the paragraphs above this one, as the page last displayed them. An index would become wrong if other
+	 * paragraphs were stored first.
+	 */
+	after;
+
+	/** The name of the note, as the page last displayed it. It is needed to restore the note after its deletion. */
+	noteName;
 
 	#connection;
 
@@ -44,37 +53,38 @@ export class Draft extends EventTarget {
 	/** The texts that were sent without a definite response. Any of them may be the stored text. */
 	#unconfirmed;
 
-	#held = false;
+	/** Whether the text is a name that the user may not have finished typing. */
+	#held;
+
 	#saving = null;
 	#timer = 0;
 
-	constructor(connection, { noteId, id, saved, text = saved.text, index = null, unconfirmed = [], held = false }) {
+	constructor(connection, { noteId, id, saved, text = saved.text, isNew = false, after = [], noteName = '', unconfirmed = [] }) {
 		super();
 		this.#connection = connection;
 		this.noteId = noteId;
 		this.id = id;
 		this.text = text;
-		this.index = index;
+		this.isNew = isNew;
+		this.after = after;
+		this.noteName = noteName;
 		this.#saved = saved;
 		this.#latest = saved;
 		this.#unconfirmed = unconfirmed;
-		this.#held = held;
-		if (this.state === 'unsaved') {
-			this.#saveSoon();
-		}
+		this.#held = id === NAME;
 	}
 
 	/** Returns the data from which the constructor recreates this draft. */
 	toJSON() {
-		const { noteId, id, text, index } = this;
-		return { noteId, id, text, index, saved: this.#saved, unconfirmed: this.#unconfirmed, held: this.#held };
+		const { noteId, id, text, isNew, after, noteName } = this;
+		return { noteId, id, text, isNew, after, noteName, saved: this.#saved, unconfirmed: this.#unconfirmed };
 	}
 
 	get state() {
 		if (this.conflict) {
 			return 'conflict';
 		}
-		return this.text === this.#saved.text && this.index === null && !this.#unconfirmed.length ? 'saved' : 'unsaved';
+		return this.text === this.#saved.text && !this.isNew && !this.#unconfirmed.length ? 'saved' : 'unsaved';
 	}
 
 	/** The revision of the newest stored text that the user can see. */
@@ -91,6 +101,17 @@ export class Draft extends EventTarget {
 		}
 		this.#saveSoon();
 		this.#changed();
+	}
+
+	/** Records where the page displays the paragraph. */
+	locate(noteName, after) {
+		if (noteName !== this.noteName || `${after}` !== `${this.after}`) {
+			this.noteName = noteName;
+			this.after = after;
+			if (this.state !== 'saved') {
+				this.#changed();
+			}
+		}
 	}
 
 	/** Handles a version of the text that was received from the server. */
@@ -122,9 +143,9 @@ export class Draft extends EventTarget {
 	}
 
 	/** Inserts a deleted paragraph again, with the user's text. */
-	reinsert(index) {
+	reinsert() {
 		this.conflict = null;
-		this.index = index;
+		this.isNew = true;
 		this.#saved = { text: '', revision: this.#saved.revision };
 		this.#changed();
 		return this.save();
@@ -134,7 +155,7 @@ export class Draft extends EventTarget {
 	forget() {
 		this.#stopTimer();
 		this.conflict = null;
-		this.index = null;
+		this.isNew = false;
 		this.#unconfirmed = [];
 		this.text = this.#saved.text;
 		this.#changed();
@@ -165,7 +186,7 @@ export class Draft extends EventTarget {
 	async #commit() {
 		while (this.state === 'unsaved' && !this.#held) {
 			try {
-				await (this.index === null ? this.#replace(this.text) : this.#insert());
+				await (this.isNew ? this.#insert() : this.#replace(this.text));
 			}
 			catch (error) {
 				if (!this.#recover(error)) {
@@ -177,9 +198,10 @@ export class Draft extends EventTarget {
 
 	/** Inserts the paragraph without its text, because the server ignores the text of a repeated request. */
 	async #insert() {
-		const data = await this.#connection.request('INSERT_PARAGRAPH', { noteId: this.noteId, paragraphId: this.id, index: this.index });
+		const data = await this.#connection.request('INSERT_PARAGRAPH', { noteId: this.noteId, paragraphId: this.id, after: this.after });
 		const stored = data.note?.paragraphs[0];
-		this.index = null;
+		this.isNew = false;
+		this.problem = null;
 		this.#saved = { text: '', revision: stored?.text === '' ? stored.revision : 1 };
 		if (stored) {
 			this.receive(stored);
@@ -212,14 +234,14 @@ export class Draft extends EventTarget {
 		if (!(error instanceof RequestError)) {
 			throw error;
 		}
-		const { missing, theirs, revision } = error.data;
+		const { missing, theirs, revision, outage = false } = error.data;
 		if (missing) {
 			this.remove();
 		}
 		else if (theirs === undefined) {
-			this.problem = this.#connection.canWrite ? error.message : null;
+			this.problem = this.#connection.canWrite ? { message: error.message, outage } : null;
 			// If the cluster is available but rejected this text, a retry will probably fail too, so retry less often.
-			this.#saveSoon(this.problem && error.data.outcome !== 'UNKNOWN' ? RARE_RETRY : RETRY);
+			this.#saveSoon(this.problem && !outage ? RARE_RETRY : RETRY);
 		}
 		else {
 			const own = this.#unconfirmed.includes(theirs) || theirs === this.#saved.text;
@@ -252,7 +274,7 @@ export class Draft extends EventTarget {
 
 	/** Adopts the newest stored version as soon as that does not discard any of the user's edits. */
 	#changed() {
-		const adoptable = this.state === 'saved' || (this.text === this.#latest.text && this.index === null && !this.#unconfirmed.length);
+		const adoptable = this.state === 'saved' || (this.text === this.#latest.text && !this.isNew && !this.#unconfirmed.length);
 		if (adoptable && this.#latest.revision > this.#saved.revision) {
 			this.#saved = this.#latest;
 			this.text = this.#latest.text;

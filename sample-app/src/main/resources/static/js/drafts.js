@@ -17,7 +17,8 @@ export class Drafts extends EventTarget {
 		super();
 		this.#connection = connection;
 		for (const key of Object.keys(sessionStorage).filter((each) => each.startsWith(PREFIX))) {
-			this.open(JSON.parse(sessionStorage.getItem(key)));
+			// Reloading the page has left the field, so a name is saved too.
+			this.open(JSON.parse(sessionStorage.getItem(key))).save();
 		}
 	}
 

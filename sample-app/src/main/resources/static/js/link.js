@@ -5,10 +5,13 @@ export function loginQuery(address, token) {
 	return token && new URL(`http://${address}`).hostname !== location.hostname ? `?token=${token}` : '';
 }
 
-/** Returns whether the server that served this page is running, but rejects the browser's login. */
-export async function isLoggedOut() {
-	const response = await fetch('/', { method: 'HEAD', signal: AbortSignal.timeout(ANSWER_LIMIT) }).catch(() => null);
-	return response?.status === 401;
+/**
+ * Returns the status that explains why no link could be opened. A browser hides the response to a failed WebSocket
+ * handshake, so this sends an ordinary request to the server that served the page.
+ */
+export async function whyNoLink() {
+	const response = await fetch('/ws', { method: 'HEAD', signal: AbortSignal.timeout(ANSWER_LIMIT) }).catch(() => null);
+	return { 401: 'LOGGED_OUT', 403: 'FORBIDDEN' }[response?.status] ?? 'CONNECTING';
 }
 
 /**

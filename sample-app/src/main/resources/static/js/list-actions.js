@@ -33,11 +33,26 @@ export function listActions(connection, notebook) {
 			}
 		}
 	};
+	const inFolder = (folder) => [...notebook.list.values()].filter(({ name }) => name.startsWith(`${folder}/`));
+	const rename = async (folder, name, notes, merge = false) => {
+		try {
+			return await connection.request('FOLDER_RENAME', { folder, name, noteIds: ids(notes), merge });
+		}
+		catch (error) {
+			if (error.data?.exists && await confirm('Merge the folders?', `The folder “${name}” already exists. Merging moves ${count(notes)} from “${folder}” into it.`, 'Merge')) {
+				return rename(folder, name, notes, true);
+			}
+			throw error;
+		}
+	};
 	return {
+		/** Resolves with the ID of the new note, or with undefined if the user cancels. */
 		create: async () => {
 			// All attempts use one ID, because an attempt that seems to have failed may have created the note.
 			const id = newId();
-			openCreated(await ask('New note', '', 'Create', FOLDERS, (name) => connection.request('NEW_NOTE', { newId: id, name })));
+			const created = await ask('New note', '', 'Create', FOLDERS, (name) => connection.request('NEW_NOTE', { newId: id, name }));
+			openCreated(created);
+			return created?.noteId;
 		},
 		load: async (file) => {
 			const tooLarge = file.size > MAX_MESSAGE;
@@ -49,10 +64,14 @@ export function listActions(connection, notebook) {
 				toast(`“${file.name}” could not be imported because it is ${tooLarge ? `larger than ${MAX_MESSAGE} bytes` : 'not an exported note'}.`);
 			}
 		},
-		renameFolder: (folder) => {
-			const all = [...notebook.list.values()].filter(({ name }) => name.startsWith(`${folder}/`));
-			return ask('Rename folder', folder, 'Rename', `The folder contains ${count(all)}, including any in the trash. ${FOLDERS}`,
-				(name) => name === folder || connection.request('FOLDER_RENAME', { folder, name }));
+		renameFolder: async (folder) => {
+			const notes = inFolder(folder);
+			const renamed = await ask('Rename folder', folder, 'Rename', `The folder contains ${count(notes)}, including any in the trash. ${FOLDERS}`,
+				(name) => name !== folder && rename(folder, name, notes));
+			const added = inFolder(folder).filter(({ id }) => !ids(notes).includes(id));
+			if (renamed && added.length) {
+				toast(`The folder “${folder}” still contains ${count(added)} that someone has added in the meantime.`);
+			}
 		},
 		trashFolder: (folder, notes) => request('MOVE_FOLDER_TO_TRASH', { folder, noteIds: ids(notes) }),
 		restoreFolder: (folder, notes) => request('RESTORE_FOLDER', { folder, noteIds: ids(notes) }),

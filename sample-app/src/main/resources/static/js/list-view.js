@@ -1,4 +1,4 @@
-import { el, icon, iconButton } from './dom.js';
+import { el, icon, iconButton, rescueFocus } from './dom.js';
 
 /** Builds a folder tree from the notes by splitting their names at slashes. */
 function tree(notes) {
@@ -42,17 +42,15 @@ export class ListView {
 	show() {
 		const wanted = this.#search.value.trim().toLowerCase();
 		const found = [...this.#notebook.list.values()].filter((note) => note.name.toLowerCase().includes(wanted));
-		const focused = document.activeElement?.dataset?.key;
+		const focused = document.activeElement;
 		const trash = found.filter((note) => note.trashed);
 		this.#element.replaceChildren(
 			this.#folder(tree(found.filter((note) => !note.trashed)), false),
 			...(found.length ? [] : [el('p', { className: 'hint', textContent: this.#emptyText(wanted) })]),
 			...(trash.length ? [this.#trash(trash)] : []));
 		this.#mark();
-		if (focused) {
-			this.#element.querySelector(`[data-key="${CSS.escape(focused)}"]`)?.focus();
-		}
 		this.#actions.shown();
+		rescueFocus(focused, this.#element.querySelector(`[data-key="${CSS.escape(focused.dataset.key ?? '')}"]`) ?? this.#element);
 	}
 
 	#emptyText(wanted) {

@@ -1,5 +1,4 @@
 import { confirm, toast } from './dialogs.js';
-import { NAME } from './draft.js';
 
 export const newId = () => crypto.randomUUID?.() ?? Array.from(crypto.getRandomValues(new Uint8Array(16)), (byte) => byte.toString(16).padStart(2, '0')).join('');
 
@@ -17,10 +16,17 @@ export async function attempt(promise, conflictText) {
 	}
 }
 
-/** Opens the note that a request has created, if the request has succeeded. */
+/** Wraps an action so that it is ignored while an earlier call is in progress. */
+export function oneAtATime(action) {
+	let running = null;
+	return (...values) => running ??= action(...values).finally(() => running = null);
+}
+
+/** Opens and focuses the note that a request has created, if the request has succeeded. */
 export function openCreated(created) {
 	if (created) {
 		location.hash = created.noteId;
+		document.getElementById('note').focus({ preventScroll: true });
 	}
 }
 
@@ -30,7 +36,7 @@ export function noteActions(connection, notebook, noteView, create) {
 	return {
 		create,
 		newId,
-		copy: async () => {
+		copy: oneAtATime(async () => {
 			const noteId = notebook.id;
 			const drafts = [noteView().name, ...noteView().views].map(({ draft }) => draft);
 			await Promise.all(drafts.map((draft) => draft.save()));
@@ -39,7 +45,7 @@ export function noteActions(connection, notebook, noteView, create) {
 				return;
 			}
 			openCreated(await ask('CLONE_NOTE', { noteId, newId: newId() }));
-		},
+		}),
 		clearAll: () => ask('PARAGRAPH_CLEAR_ALL_OUTPUT'),
 		trash: () => ask('REMOVE_NOTE_TO_TRASH'),
 		restore: () => ask('RESTORE_NOTE'),
@@ -64,7 +70,7 @@ export function noteActions(connection, notebook, noteView, create) {
 }
 
 /** Creates the handlers for user actions on a paragraph of the open note. */
-export function paragraphActions(connection, notebook, drafts, noteView) {
+export function paragraphActions(connection, notebook, noteView) {
 	const request = (op, { draft }, data = {}) => connection.request(op, { noteId: draft.noteId, paragraphId: draft.id, ...data });
 	const ask = (op, view, data) => attempt(request(op, view, data));
 	const place = (view) => noteView().views.indexOf(view);
@@ -74,6 +80,17 @@ export function paragraphActions(connection, notebook, drafts, noteView) {
 		const index = noteView().storedIndex(place(view)) + by;
 		return index >= 0 && index < notebook.note.paragraphs.length && ask('MOVE_PARAGRAPH', view, { index });
 	};
+	const restoreNote = oneAtATime(async () => {
+		const { name, views } = noteView();
+		const shown = new Map([name, ...views].map(({ draft }) => [draft, draft.text]));
+		const note = { name: name.draft.text.trim() || 'Restored note', paragraphs: views.map(({ draft }) => ({ text: draft.text })) };
+		const created = await attempt(connection.request('IMPORT_NOTE', { newId: newId(), note }));
+		if (created) {
+			// The new note lacks any text that was typed during the request, so that text remains unsaved.
+			[...shown].filter(([draft, text]) => draft.text === text).forEach(([draft]) => discard(draft));
+		}
+		openCreated(created);
+	});
 	const run = async (view) => {
 		await view.draft.save();
 		if (view.draft.state !== 'saved' || !connection.canWrite) {
@@ -102,24 +119,11 @@ export function paragraphActions(connection, notebook, drafts, noteView) {
 			if ((text.trim() || conflict) && !await confirm('Remove the paragraph?', 'The paragraph and its text will be deleted. This cannot be undone.', 'Remove')) {
 				return;
 			}
-			const stored = draft.index === null && draft.conflict?.text !== null;
+			const stored = !draft.isNew && draft.conflict?.text !== null;
 			if (!stored || await attempt(request('PARAGRAPH_REMOVE', view, { revision }), 'The paragraph was not removed because someone has changed its text.')) {
 				discard(draft);
 			}
 		},
-		putBack: async (draft) => {
-			if (notebook.note) {
-				await draft.reinsert(noteView().storedIndex(noteView().views.findIndex((view) => view.draft === draft)));
-				return;
-			}
-			const unsaved = drafts.unsaved.filter(({ noteId }) => noteId === draft.noteId);
-			const name = unsaved.find(({ id }) => id === NAME)?.text.trim() || 'Restored note';
-			const paragraphs = noteView().views.map((view) => ({ text: view.draft.text }));
-			const created = await attempt(connection.request('IMPORT_NOTE', { newId: newId(), note: { name, paragraphs } }));
-			if (created) {
-				unsaved.forEach(discard);
-			}
-			openCreated(created);
-		},
+		putBack: (draft) => (notebook.note ? draft.reinsert() : restoreNote()),
 	};
 }

@@ -1,4 +1,4 @@
-import { arrange, el, iconButton } from './dom.js';
+import { arrange, el, iconButton, rescueFocus } from './dom.js';
 import { DraftView } from './draft-view.js';
 import { NAME } from './draft.js';
 import { ParagraphView } from './paragraph-view.js';
@@ -8,6 +8,8 @@ const EMPTY = {
 	loading: ['Loading the note', 'The note appears as soon as a server can provide it.'],
 	missing: ['This note does not exist', 'The note has been deleted, or the link is incorrect.'],
 };
+
+const ids = (views) => views.map(({ draft }) => draft.id);
 
 /** Renders the open note. Changes by other users are applied without disturbing the text that this user is typing. */
 export class NoteView {
@@ -22,11 +24,12 @@ export class NoteView {
 	#notebook;
 	#actions;
 	#id = null;
-	#complete = false;
+	#toEdit = null;
 	#element = document.getElementById('note');
 	#paragraphs = el('div', { id: 'paragraphs' });
 	#title = null;
 	#buttons = el('div', { className: 'buttons' });
+	#incomplete = el('p', { id: 'incomplete', className: 'hint', role: 'status', textContent: 'Only your unsaved text is shown. The rest of the note appears as soon as a server can provide it.' });
 	#trashed;
 	#add;
 
@@ -57,7 +60,7 @@ export class NoteView {
 
 	/** Adds a paragraph and focuses it without waiting for the server, so that the user's next key reaches it. */
 	insert(position) {
-		const draft = this.#drafts.open({ noteId: this.#id, id: this.#actions.newId(), saved: { text: '', revision: 0 }, index: this.storedIndex(position) });
+		const draft = this.#drafts.open({ noteId: this.#id, id: this.#actions.newId(), saved: { text: '', revision: 0 }, isNew: true, after: ids(this.views.slice(0, position)) });
 		const view = new ParagraphView(draft, this.#actions.paragraph);
 		this.views.splice(position, 0, view);
 		this.show();
@@ -74,14 +77,32 @@ export class NoteView {
 		this.show();
 	}
 
+	/** Puts the cursor into the first paragraph of the given note when it appears, unless the user has moved on. */
+	editWhenShown(noteId) {
+		this.#toEdit = noteId;
+		this.show();
+	}
+
 	show() {
+		const focused = document.activeElement;
+		this.#render();
+		rescueFocus(focused, this.#element);
+		if (this.#notebook.note && this.#id === this.#toEdit) {
+			this.#toEdit = null;
+			if (document.activeElement === this.#element) {
+				this.views[0]?.text.focus();
+			}
+		}
+	}
+
+	#render() {
 		const { id, note, state, revision } = this.#notebook;
 		const unsaved = this.#drafts.unsaved.filter(({ noteId }) => noteId === id);
 		if (!note && !unsaved.length) {
 			this.#showEmpty(state);
 			return;
 		}
-		const stored = note ? { text: note.name, revision } : { text: '', revision: 0 };
+		const stored = note ? { text: note.name, revision } : { text: unsaved[0].noteName, revision: 0 };
 		if (id !== this.#id) {
 			this.#build(id, stored);
 		}
@@ -94,6 +115,7 @@ export class NoteView {
 		const editable = Boolean(note) && !note.trashed;
 		this.#title.readOnly = !editable;
 		this.#title.placeholder = note ? '' : EMPTY[state][0];
+		this.#incomplete.hidden = state !== 'loading';
 		this.#trashed.hidden = !note?.trashed;
 		this.#buttons.hidden = !editable;
 		this.#add.hidden = !editable;
@@ -133,7 +155,7 @@ export class NoteView {
 			} });
 		this.name = new DraftView(draft, this.#title, this.#actions.paragraph);
 		this.#element.replaceChildren(el('header', {}, this.#title, el('span', { className: 'hint unsaved', textContent: 'Not saved yet' }), this.#buttons),
-			this.name.notice, this.#trashed, this.#paragraphs, this.#add);
+			this.name.notice, this.#incomplete, this.#trashed, this.#paragraphs, this.#add);
 	}
 
 	#showEmpty(state) {
@@ -153,23 +175,25 @@ export class NoteView {
 			view.update(paragraph);
 			return view;
 		});
-		// While the note was loading, only the unsaved paragraphs were displayed, so their positions mean nothing.
-		const displayed = this.#complete || !note ? this.views.map(({ draft }) => draft) : [];
-		this.#complete = Boolean(note);
-		for (const draft of new Set([...displayed, ...unsaved])) {
+		for (const draft of new Set([...this.views.map((view) => view.draft), ...unsaved])) {
 			if (draft.id === NAME || present.some((view) => view.draft === draft)) {
 				continue;
 			}
 			// A paragraph that this page has inserted may be newer than the page's copy of the note.
-			const expected = note && (draft.index !== null || draft.revision > revision);
+			const expected = note && (draft.isNew || draft.revision > revision);
 			if (note && !expected) {
 				draft.remove();
 			}
 			if (expected || draft.state !== 'saved') {
-				present.splice(displayed.includes(draft) ? displayed.indexOf(draft) : draft.index ?? present.length, 0, viewOf(draft));
+				// The server applies the same rule when it inserts the paragraph.
+				const order = ids(present);
+				present.splice(order.indexOf(draft.after.findLast((id) => order.includes(id))) + 1, 0, viewOf(draft));
 			}
 		}
 		this.views = present;
+		if (note) {
+			present.forEach(({ draft }, index) => draft.locate(note.name, ids(present.slice(0, index))));
+		}
 		arrange(this.#paragraphs, present.map((view) => view.element));
 		present.forEach((view) => view.fit());
 	}

@@ -65,12 +65,9 @@ export class Notebook extends EventTarget {
 		this.#refreshes++;
 		this.#failed = false;
 		this.#local = false;
+		this.#preview('LIST_NOTES', {}, () => !this.loaded, (answer) => this.#showList(answer));
 		try {
-			const { notes, revision } = await this.#readSettled('list', 'LIST_NOTES', {});
-			this.list = new Map(notes.map((note) => [note.id, note]));
-			this.listRevision = revision;
-			this.loaded = true;
-			this.dispatchEvent(new Event('list'));
+			this.#showList(await this.#readSettled('list', 'LIST_NOTES', {}));
 		}
 		catch {
 			this.#failed = true;
@@ -81,7 +78,29 @@ export class Notebook extends EventTarget {
 		this.#refreshes--;
 	}
 
+	#showList({ notes, revision }) {
+		this.list = new Map(notes.map((note) => [note.id, note]));
+		this.listRevision = revision;
+		this.loaded = true;
+		this.dispatchEvent(new Event('list'));
+	}
+
+	/**
+	 * Shows the server's local data while the page has nothing else to show. At the start of an outage, the linearizable
+	 * read takes many seconds to fail. That read replaces the preview, and handles all errors.
+	 */
+	async #preview(op, data, isNeeded, show) {
+		const answer = isNeeded() && await this.#connection.request(op, { ...data, consistency: 'LOCAL' }).catch(() => null);
+		if (answer && isNeeded()) {
+			show(answer);
+		}
+	}
+
 	async #readNote(id) {
+		this.#preview('GET_NOTE', { noteId: id }, () => id === this.id && this.state === 'loading', ({ note }) => {
+			this.revision = note.revision;
+			this.#show(note, 'open');
+		});
 		try {
 			const { note, local } = await this.#readSettled('note', 'GET_NOTE', { noteId: id });
 			if (id === this.id && !(local && this.note && note.revision < this.revision)) {

@@ -36,7 +36,8 @@ class DocumentedCommandsTests {
 
 	/**
 	 * Runs the curl commands against a sample server, and also runs the portable shell
-	 * commands. The curl commands of the sample's README must send the token. All other commands must invoke an executable script, Maven, Java or Git.
+	 * commands. The curl commands of the sample's README must send the token. All other
+	 * commands must invoke an executable script, Maven, Java or Git.
 	 */
 	@Test
 	void shellCommandsInTheGuidesSucceedAgainstTheSampleApplication(@TempDir Path folder) throws Exception {

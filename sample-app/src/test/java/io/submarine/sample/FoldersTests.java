@@ -2,6 +2,7 @@ package io.submarine.sample;
 
 import java.util.Collections;
 import java.util.List;
+import java.util.Set;
 import java.util.UUID;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
@@ -40,20 +41,35 @@ class FoldersTests {
 	@Test
 	void renamingAFolderAlsoMovesItsNotesAndSubfolders() {
 		create("/a", "/sub/b", "-other/c");
-		assertThat(this.folders.rename(this.root, this.root + "2/new")).isEqualTo(2);
+		assertThat(this.folders.rename(this.root, this.root + "2/new", Selection.ALL, true)).isEqualTo(2);
 		assertThat(names(false)).containsExactlyInAnyOrder("-other/c", "2/new/a", "2/new/sub/b");
-		assertThatExceptionOfType(NotFoundException.class).isThrownBy(() -> this.folders.rename(this.root, "anything"));
+		assertThatExceptionOfType(NotFoundException.class)
+			.isThrownBy(() -> this.folders.rename(this.root, "anything", Selection.ALL, true));
 		assertThatExceptionOfType(BadRequestException.class)
-			.isThrownBy(() -> this.folders.rename(this.root + "2", "a//b"));
+			.isThrownBy(() -> this.folders.rename(this.root + "2", "a//b", Selection.ALL, true));
 	}
 
 	@Test
 	void renamingAFolderSkipsNotesThatAreAlreadyInTheTargetFolder() {
 		create("/a", "/new/b");
-		assertThat(this.folders.rename(this.root, this.root + "/new")).isEqualTo(1);
+		assertThat(this.folders.rename(this.root, this.root + "/new", Selection.ALL, true)).isEqualTo(1);
 		assertThat(names(false)).containsExactlyInAnyOrder("/new/a", "/new/b");
-		assertThat(this.folders.rename(this.root + "/new", this.root)).isEqualTo(2);
+		assertThat(this.folders.rename(this.root + "/new", this.root, Selection.ALL, true)).isEqualTo(2);
 		assertThat(names(false)).containsExactlyInAnyOrder("/a", "/b");
+	}
+
+	@Test
+	void renamingAFolderMergesOnlyOnRequestAndAffectsOnlyTheSelectedNotes() {
+		create("/from/seen", "/from/added", "/to/other", "/old/trashed", "/up/only/child");
+		this.notes.moveToTrash(find("/old/trashed").id());
+		Selection seen = new Selection(Set.of(find("/from/seen").id()), null);
+		assertThatExceptionOfType(ConflictException.class)
+			.isThrownBy(() -> this.folders.rename(this.root + "/from", this.root + " / to", seen, false))
+			.withMessageContaining("/to' already exists");
+		assertThat(this.folders.rename(this.root + "/from", this.root + "/to", seen, true)).isOne();
+		assertThat(this.folders.rename(this.root + "/to", this.root + "/old", Selection.ALL, false)).isEqualTo(2);
+		assertThat(this.folders.rename(this.root + "/up/only", this.root + "/up", Selection.ALL, false)).isOne();
+		assertThat(names(false)).containsExactlyInAnyOrder("/from/added", "/old/seen", "/old/other", "/up/child");
 	}
 
 	@Test
@@ -115,7 +131,7 @@ class FoldersTests {
 	void copiedNoteContainsAllParagraphsAndGetsANewName() {
 		create("/a");
 		NoteSummary source = find("/a");
-		this.notes.paragraphs().insert(source.id(), "p", 0, "text");
+		this.notes.paragraphs().insert(source.id(), "p", (_) -> 0, "text");
 		this.notes.create(this.notes.copyOf(source.id(), null));
 		this.notes.create(this.notes.copyOf(source.id(), this.root + "/b"));
 		assertThat(names(false)).containsExactlyInAnyOrder("/a", "/a (copy)", "/b");
@@ -128,7 +144,7 @@ class FoldersTests {
 		for (int i = 0; i < 129; i++) {
 			create("/" + i);
 		}
-		assertThat(this.folders.rename(this.root, this.root + "/new")).isEqualTo(129);
+		assertThat(this.folders.rename(this.root, this.root + "/new", Selection.ALL, true)).isEqualTo(129);
 		assertThat(names(false)).hasSize(129)
 			.allMatch((name) -> name.startsWith("/new/") && !name.startsWith("/new/new"));
 		assertThat(this.folders.moveToTrash(this.root, Selection.ALL)).isEqualTo(129);
@@ -142,7 +158,7 @@ class FoldersTests {
 	void folderRenameChangesNothingIfAnyNoteNameWouldBeTooLong() {
 		create("/a", "/" + "b".repeat(100));
 		assertThatExceptionOfType(BadRequestException.class)
-			.isThrownBy(() -> this.folders.rename(this.root, "c".repeat(120)));
+			.isThrownBy(() -> this.folders.rename(this.root, "c".repeat(120), Selection.ALL, true));
 		assertThat(names(false)).hasSize(2);
 	}
 

@@ -75,7 +75,8 @@ class HostileBodiesTests {
 				browser.sendText(new String(hostile("""
 						{"op":"NEW_NOTE","data":{"name":"a","newId":"b","index":1,"note":{"name":"a"}},"msgId":"c"}
 						""", new Random(seed)), StandardCharsets.UTF_8));
-				browser.sendText("{\"op\":\"GET_CLUSTER\",\"msgId\":\"last\"}");
+				// Unlike a status request, this one cannot overtake the hostile message.
+				browser.sendText("{\"op\":\"GET_NOTE\",\"msgId\":\"last\"}");
 				JsonNode answer = browser.answer();
 				while (!answer.path("msgId").asString("").equals("last")) {
 					assertThat(answer.toString()).as("-Dfuzz.seed=%s", seed)

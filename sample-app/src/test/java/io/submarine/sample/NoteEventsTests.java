@@ -13,6 +13,7 @@ import io.submarine.sample.note.Note;
 import io.submarine.sample.note.NoteChange;
 import io.submarine.sample.note.NoteDraft;
 import io.submarine.sample.note.Notes;
+import io.submarine.sample.note.Selection;
 import io.submarine.sample.note.ParagraphStatus;
 import io.submarine.sample.note.RunStep;
 import org.junit.jupiter.api.Test;
@@ -47,7 +48,7 @@ class NoteEventsTests {
 			told.add(NoteEvent.of(NoteEventType.NEW_NOTE, id));
 			changes.add(this.notes.rename(id, this.folder + "/b", null));
 			told.add(NoteEvent.of(NoteEventType.RENAME_NOTE, id));
-			changes.add(this.notes.paragraphs().insert(id, "p", 0, "1"));
+			changes.add(this.notes.paragraphs().insert(id, "p", (_) -> 0, "1"));
 			told.add(NoteEvent.ofParagraph(NoteEventType.INSERT_PARAGRAPH, id, "p"));
 			changes.add(this.notes.paragraphs().edit(id, "p", "2", Long.MAX_VALUE));
 			told.add(NoteEvent.ofParagraph(NoteEventType.COMMIT_PARAGRAPH, id, "p"));
@@ -86,7 +87,7 @@ class NoteEventsTests {
 				.noteId();
 			assertThat(payload(events.next()).type()).isEqualTo(NoteEventType.NEW_NOTE);
 			assertThat(payload(events.next())).isEqualTo(NoteEvent.of(NoteEventType.IMPORT_NOTE, second));
-			this.notes.folders().rename(this.folder, this.folder + "2");
+			this.notes.folders().rename(this.folder, this.folder + "2", Selection.ALL, true);
 			NoteEvent renamed = payload(events.next());
 			assertThat(renamed.type()).isEqualTo(NoteEventType.FOLDER_RENAME);
 			assertThat(renamed.subject()).isEqualTo(this.folder + "2");

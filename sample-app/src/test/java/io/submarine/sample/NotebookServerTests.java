@@ -139,6 +139,55 @@ class NotebookServerTests {
 	}
 
 	@Test
+	void statusAndLocalReadsDoNotWaitForABlockedRequest() {
+		try (NotebookClient browser = NotebookClient.connect(this.server)) {
+			String id = create(browser, "a").get("noteId").asString();
+			try (ClusterLock _ = this.server.context().getBean(ClusterLocks.class).acquire("folders")) {
+				browser.sendText("{\"op\":\"MOVE_FOLDER_TO_TRASH\",\"data\":{\"folder\":\"%s\"},\"msgId\":\"blocked\"}"
+					.formatted(this.folder));
+				browser.ask("GET_CLUSTER", "{}");
+				browser.ask("LIST_NOTES", "{\"consistency\":\"LOCAL\"}");
+				JsonNode read = browser.ask("GET_NOTE", "{\"noteId\":\"%s\",\"consistency\":\"LOCAL\"}".formatted(id));
+				assertThat(read.at("/note/trashed").asBoolean()).isFalse();
+			}
+			assertThat(browser.answer().at("/data/notes").asInt()).isOne();
+		}
+	}
+
+	@Test
+	void newParagraphsKeepTheOrderOfThePageInWhicheverOrderTheyArrive() {
+		try (NotebookClient browser = NotebookClient.connect(this.server)) {
+			JsonNode note = create(browser, "a").get("note");
+			String last = note.at("/paragraphs/0/id").asString();
+			String insert = "{\"noteId\":\"%s\",\"paragraphId\":\"%%s\",\"after\":[%%s]}"
+				.formatted(note.get("id").asString());
+			browser.ask("INSERT_PARAGRAPH", insert.formatted("c", "\"a\",\"b\""));
+			browser.ask("INSERT_PARAGRAPH", insert.formatted("a", ""));
+			JsonNode order = browser.ask("INSERT_PARAGRAPH", insert.formatted("b", "\"a\"")).at("/note/order");
+			assertThat(order.valueStream().map(JsonNode::asString)).containsExactly("a", "b", "c", last);
+		}
+	}
+
+	@Test
+	void pageFailsOverToAServerThatStartedAfterItsOwnServerHadLeft() {
+		String[] database = { "submarine.server.addr=database:pages",
+				"spring.datasource.url=jdbc:h2:mem:pages;DB_CLOSE_DELAY=-1" };
+		String origin;
+		try (SampleServer first = SampleServer.start(database); NotebookClient page = NotebookClient.connect(first)) {
+			origin = "http://" + first.uri("").getAuthority();
+			await().atMost(Duration.ofMinutes(1)).until(() -> {
+				page.ask("GET_CLUSTER", "{}");
+				return first.get("/api/metadata?prefix=pages/").body().contains(origin);
+			});
+		}
+		try (SampleServer second = SampleServer.start(database);
+				NotebookClient page = NotebookClient.connect(second, origin)) {
+			assertThat(create(page, "a").at("/note/name").asString()).isEqualTo(this.folder + "/a");
+			assertThat(second.get("/api/notes", "Origin", "http://127.0.0.1:1").statusCode()).isEqualTo(403);
+		}
+	}
+
+	@Test
 	void folderAndTrashOperationsAreBroadcastAsChangesToIndividualNotes() {
 		try (NotebookClient browser = NotebookClient.connect(this.server)) {
 			String id = create(browser, "a").get("noteId").asString();

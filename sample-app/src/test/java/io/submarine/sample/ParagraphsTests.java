@@ -108,9 +108,9 @@ class ParagraphsTests {
 	@Test
 	void paragraphsAreInsertedMovedAndRemoved() {
 		Note note = create("a", "b");
-		this.paragraphs.insert(note.id(), "c", 1, "c");
-		this.paragraphs.insert(note.id(), "c", 0, "again");
-		this.paragraphs.insert(note.id(), null, 99, "d");
+		this.paragraphs.insert(note.id(), "c", (_) -> 1, "c");
+		this.paragraphs.insert(note.id(), "c", (_) -> 0, "again");
+		this.paragraphs.insert(note.id(), null, (_) -> 99, "d");
 		assertThat(texts(note)).containsExactly("a", "c", "b", "d");
 		this.paragraphs.move(note.id(), "c", 3);
 		this.paragraphs.move(note.id(), note.paragraphs().get(1).id(), 0);
@@ -122,7 +122,7 @@ class ParagraphsTests {
 		assertThatExceptionOfType(NotFoundException.class)
 			.isThrownBy(() -> this.paragraphs.edit(note.id(), "c", "x", Long.MAX_VALUE));
 		assertThatExceptionOfType(NotFoundException.class)
-			.isThrownBy(() -> this.paragraphs.insert("nobody", null, 0, ""));
+			.isThrownBy(() -> this.paragraphs.insert("nobody", null, (_) -> 0, ""));
 	}
 
 	@Test
@@ -187,7 +187,7 @@ class ParagraphsTests {
 		Note note = create("first");
 		together(6, (writer) -> {
 			for (int i = 0; i < 4; i++) {
-				this.paragraphs.insert(note.id(), null, 0, writer + "-" + i);
+				this.paragraphs.insert(note.id(), null, (_) -> 0, writer + "-" + i);
 			}
 		});
 		assertThat(texts(note)).hasSize(25).doesNotHaveDuplicates().endsWith("first");

@@ -90,6 +90,17 @@ class QuorumLostTests {
 	}
 
 	@Test
+	void notebookExplainsAnOutageWithoutInternals() {
+		try (NotebookClient page = NotebookClient.connect(server)) {
+			JsonNode error = page.refused("NEW_NOTE", "{\"name\":\"a\"}");
+			assertThat(error.get("message").asString())
+				.isEqualTo("The cluster is not responding. Try again in a moment.");
+			assertThat(error.get("outage").asBoolean()).isTrue();
+			assertThat(error.get("outcome").asString()).isEqualTo("NOT_APPLIED");
+		}
+	}
+
+	@Test
 	void sameOriginStatusRequestSucceedsBeforeTheFirstLeaderIsElected() {
 		assertThat(answerBeforeThereWasALeader).startsWith("HTTP/1.1 200").contains("\"STARTING\"");
 	}

@@ -116,8 +116,8 @@ class TokenLoginTests {
 
 	@Test
 	void interpreterOpensOnlyHealthAndAcceptsTheTokenOfAnotherServer() {
-		try (SampleServer open = SampleServer.start(LOGIN, ADDRESS,
-				"spring.profiles.active=interpreter", "submarine.interpreter.group-id=one")) {
+		try (SampleServer open = SampleServer.start(LOGIN, ADDRESS, "spring.profiles.active=interpreter",
+				"submarine.interpreter.group-id=one")) {
 			awaitReady(open);
 			for (String path : new String[] { "/api/notes", "/api/events", "/interpreter", "/actuator/cluster",
 					"/actuator/prometheus", "/actuator/health/../../api/notes" }) {

@@ -10,7 +10,6 @@ import java.util.function.ToIntFunction;
 import java.util.function.UnaryOperator;
 import java.util.stream.Collectors;
 
-import io.submarine.cluster.OutcomeUnknownException;
 import io.submarine.cluster.metadata.MetadataEntry;
 import io.submarine.cluster.metadata.Transaction;
 import io.submarine.cluster.workbench.NoteEvent;
@@ -29,8 +28,8 @@ import org.jspecify.annotations.Nullable;
  * <p>
  * Up to 100 notes are changed in a single transaction, and larger folders require several
  * transactions. If a transaction fails after some notes have been changed, the method
- * throws an {@link OutcomeUnknownException} that reports how many. You can repeat the
- * call to change the remaining notes.
+ * throws a {@link PartlyAppliedException} that reports how many. You can repeat the call
+ * to change the remaining notes.
  */
 public final class Folders {
 
@@ -57,14 +56,28 @@ public final class Folders {
 	 * folder, notes that are already in the new folder keep their names.
 	 * @param folder the current folder name
 	 * @param name the new folder name
+	 * @param selection the notes to which the operation is restricted
+	 * @param merge whether the new folder may already contain other notes
 	 * @return the number of notes renamed
+	 * @throws ConflictException if the new folder contains other notes outside the trash,
+	 * and {@code merge} is {@code false}
 	 */
-	public int rename(String folder, String name) {
+	public int rename(String folder, String name, Selection selection, boolean merge) {
 		String from = NoteNames.check(folder);
 		String to = NoteNames.check(name);
 		Predicate<NoteHead> which = NoteNames.isIn(from, to) ? (head) -> !NoteNames.isIn(to, head.name())
 				: (head) -> true;
-		return change(from, to, NoteEventType.FOLDER_RENAME, Selection.ALL, which,
+		if (!merge) {
+			Set<String> renamed = require(from, which).stream()
+				.map(MetadataEntry::key)
+				.filter(selection::includes)
+				.collect(Collectors.toSet());
+			if (!renamed.isEmpty()
+					&& in(to, (head) -> !head.trashed()).stream().anyMatch((head) -> !renamed.contains(head.key()))) {
+				throw new FolderExistsException(to);
+			}
+		}
+		return change(from, to, NoteEventType.FOLDER_RENAME, selection, which,
 				(head) -> head.withName(NoteNames.check(to + head.name().substring(from.length()))));
 	}
 
@@ -205,8 +218,8 @@ public final class Folders {
 
 	/**
 	 * Applies the change to each batch of notes in turn, and returns the total number of
-	 * notes changed. If a batch fails after some notes have been changed, throws an
-	 * {@link OutcomeUnknownException} that reports the progress so far.
+	 * notes changed. If a batch fails after some notes have been changed, throws a
+	 * {@link PartlyAppliedException} that reports the progress so far.
 	 */
 	private static <T> int applyInBatches(List<T> parts, int notes, String done, ToIntFunction<T> change) {
 		int changed = 0;
@@ -218,11 +231,10 @@ public final class Folders {
 				if (changed == 0) {
 					throw ex;
 				}
-				throw new OutcomeUnknownException(
-						("The operation failed after %s of %s notes were %s. Repeat it to process the remaining "
-								+ "notes. Cause: %s")
-							.formatted(changed, notes, done, ex.getMessage()),
-						null, ex);
+				throw new PartlyAppliedException(
+						"The operation failed after %s of %s notes were %s. Repeat it to process the remaining notes."
+							.formatted(changed, notes, done),
+						ex);
 			}
 		}
 		return changed;

@@ -3,6 +3,7 @@ package io.submarine.sample.note;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.ToIntFunction;
 
 import io.submarine.cluster.metadata.MetadataEntry;
 import io.submarine.cluster.metadata.Transaction;
@@ -60,18 +61,19 @@ public final class Paragraphs {
 	 * the given ID, so a call with an ID is safe to retry.
 	 * @param noteId the note ID
 	 * @param paragraphId the ID for the new paragraph, or {@code null} to generate one
-	 * @param index the zero-based position. An index beyond the last paragraph appends
-	 * the new paragraph
+	 * @param position computes the zero-based index from the IDs of the note's current
+	 * paragraphs. An index beyond the last paragraph appends the new paragraph
 	 * @param text the text of the new paragraph
 	 * @return the change
 	 */
-	public NoteChange insert(String noteId, @Nullable String paragraphId, int index, String text) {
+	public NoteChange insert(String noteId, @Nullable String paragraphId, ToIntFunction<List<String>> position,
+			String text) {
 		String id = (paragraphId != null) ? NoteKeys.checkId(paragraphId) : NoteKeys.newId();
 		return changeOrder(NoteEvent.ofParagraph(NoteEventType.INSERT_PARAGRAPH, noteId, id), (order, head) -> {
 			if (order.contains(id)) {
 				return Optional.empty();
 			}
-			order.add(Math.clamp(index, 0, order.size()), id);
+			order.add(Math.clamp(position.applyAsInt(order), 0, order.size()), id);
 			NoteWrites.checkCount(order);
 			return Optional.of(NoteWrites.whenUnchanged(head)
 				.thenPut(NoteKeys.paragraph(noteId, id), new StoredParagraph(text, ParagraphStatus.READY, null, 0)));

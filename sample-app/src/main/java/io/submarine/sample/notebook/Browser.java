@@ -39,6 +39,8 @@ final class Browser {
 
 	private final SerialQueue inbox;
 
+	private final SerialQueue clusterRequests;
+
 	private final SerialQueue outbox;
 
 	private final StringBuilder parts = new StringBuilder();
@@ -48,6 +50,7 @@ final class Browser {
 	Browser(WebSocketSession session, Executor executor) {
 		this.session = session;
 		this.inbox = new SerialQueue(executor, MAX_MESSAGE);
+		this.clusterRequests = new SerialQueue(executor, MAX_MESSAGE);
 		this.outbox = new SerialQueue(executor, MAX_UNSENT);
 	}
 
@@ -79,6 +82,17 @@ final class Browser {
 		this.parts.trimToSize();
 		this.tooLong = false;
 		return complete && (this.closing.get() || this.inbox.offer(message.length(), () -> work.accept(message)));
+	}
+
+	/**
+	 * Queues a request that may have to wait for the cluster, so that it does not delay
+	 * the handling of later messages. Such requests run one at a time, in order.
+	 * @param length the length of the request's message
+	 * @param request the work to run
+	 * @return {@code false} if the request was rejected because the queue is full
+	 */
+	boolean enqueue(int length, Runnable request) {
+		return this.clusterRequests.offer(length, request);
 	}
 
 	/**

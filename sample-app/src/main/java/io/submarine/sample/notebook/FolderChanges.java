@@ -21,8 +21,8 @@ class FolderChanges {
 	}
 
 	@ClusterLocked(name = LOCK)
-	int rename(String folder, String name) {
-		return this.folders.rename(folder, name);
+	int rename(String folder, String name, Selection selection, boolean merge) {
+		return this.folders.rename(folder, name, selection, merge);
 	}
 
 	@ClusterLocked(name = LOCK)

@@ -77,13 +77,14 @@ final class NotebookOperations {
 				(request) -> folders.moveToTrash(request.requireFolder(), request.selection()));
 		many(NoteEventType.RESTORE_FOLDER, (request) -> folders.restore(request.requireFolder(), request.selection()));
 		many(NoteEventType.FOLDER_RENAME,
-				(request) -> folders.rename(request.requireFolder(), NotebookRequest.require("name", request.name())));
+				(request) -> folders.rename(request.requireFolder(), NotebookRequest.require("name", request.name()),
+						request.selection(), !Boolean.FALSE.equals(request.merge())));
 	}
 
 	private void addParagraphs() {
 		Paragraphs paragraphs = this.notes.paragraphs();
 		paragraph(NoteEventType.INSERT_PARAGRAPH, (request) -> paragraphs.insert(request.requireNote(),
-				request.paragraphId(), request.indexOrEnd(), (request.text() != null) ? request.text() : ""));
+				request.paragraphId(), request::position, (request.text() != null) ? request.text() : ""));
 		paragraph(NoteEventType.MOVE_PARAGRAPH, (request) -> paragraphs.move(request.requireNote(),
 				request.requireParagraph(), NotebookRequest.require("index", request.index())));
 		paragraph(NoteEventType.PARAGRAPH_REMOVE,

@@ -1,5 +1,6 @@
 package io.submarine.sample.notebook;
 
+import java.util.List;
 import java.util.Set;
 import java.util.UUID;
 
@@ -32,12 +33,16 @@ import org.jspecify.annotations.Nullable;
  * rename is refused
  * @param noteIds the notes to which an operation on a folder or on the trash is
  * restricted
+ * @param after the IDs of all paragraphs above a new paragraph, in order, as the page
+ * shows them. It replaces {@code index}, which becomes wrong if other paragraphs are
+ * added first
+ * @param merge {@code false} to refuse the renaming of a folder if the new folder exists
  */
 @JsonIgnoreProperties(ignoreUnknown = true)
 record NotebookRequest(@JsonAlias("id") @Nullable String noteId, @Nullable String newId, @Nullable String paragraphId,
 		@Nullable String name, @Nullable String folder, @Nullable String text, @Nullable Integer index,
 		@Nullable Long revision, @Nullable NoteDraft note, @Nullable Consistency consistency, @Nullable String previous,
-		@Nullable Set<String> noteIds) {
+		@Nullable Set<String> noteIds, @Nullable List<String> after, @Nullable Boolean merge) {
 
 	Selection selection() {
 		return new Selection(this.noteIds, this.revision);
@@ -59,8 +64,21 @@ record NotebookRequest(@JsonAlias("id") @Nullable String noteId, @Nullable Strin
 		return (this.newId != null) ? this.newId : UUID.randomUUID().toString();
 	}
 
-	int indexOrEnd() {
-		return (this.index != null) ? this.index : Integer.MAX_VALUE;
+	/**
+	 * Returns the index for a new paragraph in a note that has the given paragraphs. With
+	 * {@code after}, that is directly below the nearest predecessor that the note has, so
+	 * the order in which several new paragraphs arrive does not matter.
+	 */
+	int position(List<String> order) {
+		if (this.after == null) {
+			return (this.index != null) ? this.index : order.size();
+		}
+		return this.after.reversed()
+			.stream()
+			.mapToInt(order::indexOf)
+			.filter((found) -> found >= 0)
+			.findFirst()
+			.orElse(-1) + 1;
 	}
 
 	static <T> T require(String field, @Nullable T value) {

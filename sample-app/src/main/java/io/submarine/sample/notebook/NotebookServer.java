@@ -3,6 +3,7 @@ package io.submarine.sample.notebook;
 import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Set;
 
 import io.submarine.cluster.Cluster;
 import io.submarine.cluster.ClusterView;
@@ -11,9 +12,11 @@ import io.submarine.sample.cluster.Clusters;
 import io.submarine.sample.cluster.DatabaseAddress;
 import io.submarine.sample.interpreter.ParagraphRuns;
 import io.submarine.sample.web.BadRequestException;
+import io.submarine.sample.web.Consistency;
 import io.submarine.sample.web.JsonBody;
 import io.submarine.sample.web.PageAddresses;
 import io.submarine.sample.web.TooLargeException;
+import io.submarine.sample.web.UnavailableException;
 import org.jspecify.annotations.Nullable;
 import tools.jackson.core.JacksonException;
 import tools.jackson.core.JsonParser;
@@ -36,6 +39,10 @@ import org.springframework.web.socket.handler.AbstractWebSocketHandler;
 class NotebookServer extends AbstractWebSocketHandler {
 
 	private static final String ERROR = "ERROR";
+
+	private static final String GET_CLUSTER = "GET_CLUSTER";
+
+	private static final Set<String> READS = Set.of("LIST_NOTES", "GET_NOTE");
 
 	private static final int MAX_TOKENS = 100_000;
 
@@ -63,13 +70,14 @@ class NotebookServer extends AbstractWebSocketHandler {
 
 	/**
 	 * Handles one message from a browser, and always sends either a response or an error.
+	 * Requests are executed in order, except that status requests and local reads do not
+	 * wait for earlier requests.
 	 * @param browser the browser that sent the message
 	 * @param message a JSON object with the fields {@code op}, {@code data} and
 	 * {@code msgId}
 	 */
 	void onMessage(Browser browser, String message) {
 		JsonNode msgId = null;
-		NotebookMessage answer;
 		try {
 			Outline outline = outline(message);
 			msgId = outline.msgId();
@@ -77,43 +85,70 @@ class NotebookServer extends AbstractWebSocketHandler {
 				throw new TooLargeException("The message contains %s JSON tokens, which exceeds the limit of %s"
 					.formatted(outline.tokens(), MAX_TOKENS));
 			}
+			// During an outage, each request that needs the cluster takes seconds to
+			// fail. The page must still learn the status and show its notes.
+			if (outline.local()) {
+				respond(browser, message, msgId);
+			}
+			else if (!browser.enqueue(message.length(), () -> respond(browser, message, outline.msgId()))) {
+				throw new UnavailableException("Too many requests of this page are waiting for the cluster");
+			}
+		}
+		catch (RuntimeException ex) {
+			send(browser, error(ex, msgId));
+		}
+	}
+
+	private void respond(Browser browser, String message, @Nullable JsonNode outlinedId) {
+		JsonNode msgId = outlinedId;
+		try {
 			JsonNode json = this.mapper.readTree(message);
 			msgId = json.get("msgId");
 			String op = json.path("op").asString("");
-			answer = new NotebookMessage(op, answer(browser, op, json.get("data")), msgId);
-		}
-		catch (JacksonException ex) {
-			answer = error(
-					new BadRequestException("The WebSocket message could not be parsed. " + JsonBody.describe(ex), ex),
-					msgId);
+			send(browser, new NotebookMessage(op, answer(browser, op, json.get("data")), msgId));
 		}
 		catch (RuntimeException ex) {
-			answer = error(ex, msgId);
+			send(browser, error(ex, msgId));
 		}
-		browser.send(this.mapper.writeValueAsString(answer));
+	}
+
+	private void send(Browser browser, NotebookMessage message) {
+		browser.send(this.mapper.writeValueAsString(message));
 	}
 
 	/**
-	 * Counts the tokens of a message without building its tree, which could fill the
-	 * heap. The ID is needed to tell the browser which request was refused.
+	 * Scans a message without building its tree, which could fill the heap.
 	 */
 	private Outline outline(String message) {
 		JsonNode msgId = null;
+		String op = "";
+		String consistency = "";
 		int tokens = 0;
 		try (JsonParser parser = this.mapper.createParser(message)) {
 			for (JsonToken token = parser.nextToken(); token != null; token = parser.nextToken()) {
 				tokens++;
-				if (token == JsonToken.VALUE_STRING && "msgId".equals(parser.currentName())
-						&& parser.streamReadContext().getNestingDepth() == 1) {
-					msgId = this.mapper.getNodeFactory().stringNode(parser.getString());
+				if (token == JsonToken.VALUE_STRING && parser.streamReadContext().getNestingDepth() <= 2) {
+					switch (parser.streamReadContext().pathAsPointer().toString()) {
+						case "/msgId" -> msgId = this.mapper.getNodeFactory().stringNode(parser.getString());
+						case "/op" -> op = parser.getString();
+						case "/data/consistency" -> consistency = parser.getString();
+						default -> {
+						}
+					}
 				}
 			}
 		}
-		return new Outline(msgId, tokens);
+		boolean localRead = READS.contains(op) && consistency.equals(Consistency.LOCAL.name());
+		return new Outline(msgId, tokens, localRead || op.equals(GET_CLUSTER));
 	}
 
 	private Object answer(Browser browser, String op, @Nullable JsonNode data) {
-		if (op.equals("GET_CLUSTER")) {
+		if (op.equals(GET_CLUSTER)) {
+			// The page sends this request as its heartbeat.
+			String origin = browser.session().getHandshakeHeaders().getOrigin();
+			if (origin != null) {
+				this.pages.keepAccepting(origin);
+			}
 			return cluster(browser);
 		}
 		NotebookRequest request = this.mapper.treeToValue((data != null) ? data : this.mapper.createObjectNode(),
@@ -150,11 +185,14 @@ class NotebookServer extends AbstractWebSocketHandler {
 	}
 
 	private static NotebookMessage error(RuntimeException ex, @Nullable JsonNode msgId) {
-		return new NotebookMessage(ERROR, NotebookFailure.data(ex), msgId);
+		RuntimeException failure = (ex instanceof JacksonException json)
+				? new BadRequestException("The WebSocket message could not be parsed. " + JsonBody.describe(json), ex)
+				: ex;
+		return new NotebookMessage(ERROR, NotebookFailure.data(failure), msgId);
 	}
 
 	private void reject(Browser browser, String why) {
-		browser.send(this.mapper.writeValueAsString(error(new BadRequestException(why, null), null)));
+		send(browser, error(new BadRequestException(why, null), null));
 	}
 
 	@Override
@@ -193,7 +231,14 @@ class NotebookServer extends AbstractWebSocketHandler {
 		return true;
 	}
 
-	private record Outline(@Nullable JsonNode msgId, int tokens) {
+	/**
+	 * What is known about a message before it is parsed.
+	 *
+	 * @param msgId the ID, which tells the browser which request was refused
+	 * @param tokens the number of JSON tokens
+	 * @param local whether this server can respond without the rest of the cluster
+	 */
+	private record Outline(@Nullable JsonNode msgId, int tokens, boolean local) {
 
 	}
 

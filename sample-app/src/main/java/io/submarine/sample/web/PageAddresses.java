@@ -26,7 +26,8 @@ import org.springframework.stereotype.Component;
  * <p>
  * When a server fails, the pages that were loaded from it reconnect to another server,
  * which must accept requests from their origin. An address is therefore kept after its
- * server has left the cluster, until this server restarts. This class is thread-safe.
+ * server has left the cluster. A server that starts later learns the origin from
+ * {@link OpenPages}. This class is thread-safe.
  */
 @Component
 public class PageAddresses {
@@ -41,6 +42,8 @@ public class PageAddresses {
 
 	private final List<String> allowedOrigins;
 
+	private final OpenPages openPages;
+
 	private final String machine = machine();
 
 	private final Map<String, Page> pages = new ConcurrentSkipListMap<>();
@@ -48,6 +51,7 @@ public class PageAddresses {
 	PageAddresses(Clusters clusters, @Value("${sample.allowed-origins:}") List<String> allowedOrigins) {
 		this.cluster = clusters.primary();
 		this.allowedOrigins = List.copyOf(allowedOrigins);
+		this.openPages = new OpenPages(this.cluster.metadata());
 	}
 
 	private static String machine() {
@@ -70,6 +74,18 @@ public class PageAddresses {
 			if (port != null) {
 				this.pages.put(member.id(), new Page(member.host(), port));
 			}
+		}
+	}
+
+	/**
+	 * Records that a page is open, so that all present and future servers accept its
+	 * origin. Call this regularly while the page is connected. It does not block.
+	 * @param origin an origin that this server has accepted from a user who is logged in
+	 */
+	public void keepAccepting(String origin) {
+		// A configured origin must be refused again as soon as the setting is removed.
+		if (!this.allowedOrigins.contains(origin)) {
+			this.openPages.add(origin);
 		}
 	}
 
@@ -124,7 +140,7 @@ public class PageAddresses {
 	}
 
 	/**
-	 * Returns whether the given origin belongs to one of the cluster's servers or is
+	 * Returns whether the given origin belongs to a present or former server, or is
 	 * listed in {@code sample.allowed-origins}.
 	 * @param origin the value of the {@code Origin} header, such as
 	 * {@code http://127.0.0.1:8080}
@@ -136,7 +152,8 @@ public class PageAddresses {
 		String page = origin.replaceFirst("^https?://", "");
 		return this.allowedOrigins.contains(origin)
 				|| Stream.concat(Stream.of(address(host, port)), seenFrom(host).values().stream())
-					.anyMatch(page::equalsIgnoreCase);
+					.anyMatch(page::equalsIgnoreCase)
+				|| this.openPages.contains(origin);
 	}
 
 	private record Page(String host, int port) {

@@ -1,6 +1,7 @@
 package io.submarine.cluster.integration.browser;
 
 import java.io.IOException;
+import java.net.URI;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -9,8 +10,8 @@ import java.util.List;
 import java.util.Optional;
 import java.util.regex.Pattern;
 import java.util.stream.IntStream;
+import java.util.stream.Stream;
 
-import io.submarine.cluster.integration.processes.LongFormOnly;
 import io.submarine.cluster.integration.processes.SampleServers;
 import io.submarine.cluster.integration.processes.TestFolder;
 import org.junit.jupiter.api.AfterAll;
@@ -37,7 +38,6 @@ import static org.awaitility.Awaitility.await;
  */
 @EnabledIf(value = "io.submarine.cluster.integration.browser.Chromium#isThereOrMustBe",
 		disabledReason = "needs chromium and chromedriver, of Debian's packages chromium and chromium-driver")
-@LongFormOnly
 @TestMethodOrder(MethodOrderer.OrderAnnotation.class)
 class NotebookPageTests {
 
@@ -46,6 +46,8 @@ class NotebookPageTests {
 	private static final String SECOND = ".paragraph:nth-child(2)";
 
 	private static Chromium chromium;
+
+	private static String token;
 
 	private String name;
 
@@ -60,7 +62,8 @@ class NotebookPageTests {
 		// Request the interpreter now, so that it starts while the first tests are
 		// running. This is the only login, so all other servers have to accept this
 		// server's token.
-		NotebookWindow cluster = new NotebookWindow(chromium, page(0) + "cluster.html?token=" + awaitToken());
+		token = awaitToken();
+		NotebookWindow cluster = new NotebookWindow(chromium, page(0) + "cluster.html?token=" + token);
 		cluster.find("#start").click();
 		cluster.find("dialog .primary").click();
 		assertThat(cluster.find("#interpreters b").getText()).isEqualTo("interpreter-1");
@@ -75,19 +78,19 @@ class NotebookPageTests {
 				.results()
 				.map((found) -> found.group(1))
 				.reduce((earlier, later) -> later)
-				.filter((token) -> accepts(server, token)), Optional::isPresent)
+				.filter((found) -> accepts(server, found)), Optional::isPresent)
 			.orElseThrow();
 	}
 
-	private static boolean accepts(int server, String token) {
-		return servers.send(server, "GET", "/?token=" + token, "").status() == 200;
+	private static boolean accepts(int server, String candidate) {
+		return servers.send(server, "GET", "/?token=" + candidate, "").status() == 200;
 	}
 
 	private static String awaitToken() {
-		String token = loggedToken(0);
+		String logged = loggedToken(0);
 		await().atMost(Duration.ofMinutes(1))
-			.until(() -> IntStream.range(0, 3).allMatch((server) -> accepts(server, token)));
-		return token;
+			.until(() -> IntStream.range(0, 3).allMatch((server) -> accepts(server, logged)));
+		return logged;
 	}
 
 	@AfterAll
@@ -161,7 +164,7 @@ class NotebookPageTests {
 		this.left.find("#title").sendKeys(Keys.END + "//" + Keys.ENTER);
 		this.left.awaitTextIn(".conflict", "empty segment");
 		assertThat(this.left.warnsBeforeClosing()).isTrue();
-		this.left.find(".conflict button").click();
+		this.left.find(".conflict button:not(.primary)").click();
 		this.left.awaitValue("#title", this.name + " B A");
 		assertThat(this.left.warnsBeforeClosing()).isFalse();
 	}
@@ -262,6 +265,160 @@ class NotebookPageTests {
 		this.left.awaitTextIn("#note", "This note does not exist");
 	}
 
+	/**
+	 * The browser has no cookie for the host name localhost. The token is the one that
+	 * another server has generated.
+	 */
+	@Test
+	void notesAreHiddenUntilTheRightTokenIsEntered() {
+		String server = page(1).replace("127.0.0.1", "localhost");
+		String note = server + "#" + URI.create(this.left.url()).getFragment();
+		this.right.load(server + "api/notes");
+		assertThat(this.right.find("body").getText()).contains("Log in").doesNotContain(this.name);
+
+		this.right.load(note);
+		this.right.find("#token").sendKeys("wrong" + Keys.ENTER);
+		this.right.awaitTextIn("#problem", "That token is not valid");
+		assertThat(this.right.url()).doesNotContain("wrong");
+		assertThat(this.right.find("button").getCssValue("background-color"))
+			.isEqualTo(this.left.find("#new-note").getCssValue("background-color"));
+		this.right.takeScreenshot("login");
+
+		this.right.find("#token").sendKeys(token + " " + Keys.ENTER);
+		this.right.awaitValue("#title", this.name);
+		assertThat(this.right.url()).isEqualTo(note);
+	}
+
+	@Test
+	void newParagraphsAreStoredInTheOrderInWhichTheyAreShown() {
+		writeParagraphs("first", "last");
+		this.left.hold("op === 'INSERT_PARAGRAPH'");
+		this.left.find("textarea").click();
+		List.of("second", "third", "fourth").forEach(this.left::typeInNewParagraph);
+		this.left.awaitHeld(3);
+		this.left.reloadAndHold("op === 'INSERT_PARAGRAPH'");
+		this.left.awaitHeld(3);
+		this.left.awaitParagraphs("first", "second", "third", "fourth", "last");
+		this.left.release();
+		this.right.awaitParagraphs("first", "second", "third", "fourth", "last");
+	}
+
+	/** Fills the open note, and waits until the texts are stored. */
+	private void writeParagraphs(String first, String... others) {
+		this.left.type(first);
+		List.of(others).forEach(this.left::typeInNewParagraph);
+		this.right.awaitParagraphs(Stream.concat(Stream.of(first), Stream.of(others)).toArray(String[]::new));
+	}
+
+	/** The script types without the focus, so that only the reload can save the name. */
+	@Test
+	void nameIsSavedAfterAReload() {
+		this.left.script("const field = document.getElementById('title');"
+				+ "field.value += ' / typed '; field.dispatchEvent(new Event('input'));");
+		this.left.reload();
+		this.right.awaitValue("#title", this.name + "/typed");
+		this.left.find("#title[data-draft=saved]");
+	}
+
+	@Test
+	void reloadShowsTheWholeNoteWhileTheClusterDoesNotRespond() {
+		writeParagraphs("a", "b", "c");
+		this.left.hold("op === 'COMMIT_PARAGRAPH'");
+		this.left.find(SECOND + " textarea").sendKeys(" edited");
+		this.left.reloadAndHold("op !== 'GET_CLUSTER' && data.consistency !== 'LOCAL'");
+		this.left.awaitParagraphs("a", "b edited", "c");
+		this.left.awaitNotes(this.name, "");
+
+		this.left.reloadAndHold("op !== 'GET_CLUSTER'");
+		this.left.awaitTextIn("#incomplete", "Only your unsaved text is shown");
+		this.left.awaitValue("#title", this.name);
+		this.left.takeScreenshot("incomplete");
+		this.left.release();
+		this.right.awaitParagraphs("a", "b edited", "c");
+	}
+
+	@Test
+	void failedSaveSaysWhatHappensToTheText() {
+		this.left.hold("op === 'COMMIT_PARAGRAPH'");
+		this.left.type("x");
+		this.left.awaitHeld(1);
+		this.left.failHeld("{ message: 'Unconfirmed.', outcome: 'UNKNOWN', outage: true }");
+		assertThat(this.left.find(".conflict").getText()).contains("the page keeps trying").doesNotContain("Discard");
+		this.left.takeScreenshot("outage");
+		this.left.awaitHeld(1);
+		this.left.failHeld("{ message: 'The store is full.', outcome: 'NOT_APPLIED' }");
+		this.left.awaitTextIn(".conflict", "The store is full.");
+		this.left.release();
+		this.left.find(".conflict .primary").click();
+		this.right.awaitText("x");
+		this.left.find("textarea:focus");
+	}
+
+	@Test
+	void renamingAFolderAsksBeforeItMergesAndLeavesNewNotesAlone() {
+		List.of("Rename/to/other", "Rename/from/seen").forEach(this.left::create);
+		this.left.awaitNotes("Rename/", "from/seen", "to/other");
+		this.left.press("Rename folder Rename/from");
+		this.left.awaitTextIn("dialog", "contains 1 note");
+		this.right.create("Rename/from/added");
+		this.left.awaitNotes("Rename/", "from/added", "from/seen", "to/other");
+		this.left.keys("Rename/to" + Keys.ENTER);
+		this.left.awaitTextIn("dialog + dialog", "already exists");
+		this.left.takeScreenshot("merge");
+		this.left.find("dialog + dialog button").click();
+		this.left.awaitTextIn("dialog .problem", "Choose another name");
+		this.right.awaitNotes("Rename/", "from/added", "from/seen", "to/other");
+		this.left.keys(Keys.ENTER);
+		this.left.find("dialog + dialog .primary").click();
+		this.right.awaitNotes("Rename/", "from/added", "to/other", "to/seen");
+		this.left.awaitTextIn(".toasts", "still contains 1 note");
+	}
+
+	@Test
+	void repeatedClickCreatesOneNoteAndARestoredNoteKeepsItsName() {
+		String copy = "[aria-label='Copy the note']";
+		this.left.hold("op === 'CLONE_NOTE'");
+		this.left.doubleClick(copy);
+		this.left.keys(Keys.ENTER);
+		this.left.awaitHeld(1);
+		this.left.release();
+		this.left.awaitValue("#title", this.name + " (copy)");
+		// The server can respond between the two clicks of a double click.
+		this.left.hold("op === 'CLONE_NOTE'");
+		this.left.script(
+				"document.querySelector(\"%s\").dispatchEvent(new MouseEvent('click', { detail: 2 }))".formatted(copy));
+		this.left.awaitHeld(0);
+
+		this.left.hold("op === 'COMMIT_PARAGRAPH'");
+		this.left.type("mine");
+		this.left.awaitHeld(1);
+		String note = "/api/notes/%s?token=%s".formatted(URI.create(this.left.url()).getFragment(), token);
+		assertThat(servers.send(1, "DELETE", note, "").status()).isEqualTo(204);
+		this.left.reloadAndHold("op === 'IMPORT_NOTE'");
+		this.left.awaitTextIn(".conflict", "was deleted");
+		this.left.doubleClick(".conflict .primary");
+		this.left.keys(Keys.ENTER);
+		this.left.awaitHeld(1);
+		this.left.release();
+		this.left.awaitText("mine");
+		this.left.awaitNotes(this.name, "", " (copy)");
+	}
+
+	@Test
+	void focusFollowsTheUsersActionsAlsoOnAPhone() {
+		this.left.find("textarea:focus");
+		this.left.find("[aria-label='Move the note to the trash']").sendKeys(Keys.ENTER);
+		this.left.find("#note:focus");
+
+		this.right.becomePhone();
+		this.right.find("#trashed button").click();
+		this.right.find("#note:focus");
+		this.right.find("#menu").click();
+		this.right.find("#list a[aria-current]").click();
+		this.right.find("#menu[aria-expanded=false]");
+		this.right.find("#note:focus");
+	}
+
 	/** Chromium opens at most six HTTP connections to one address. */
 	@Test
 	void sixConsoleWindowsOnOneServerAllShowMembersAndNewEvents() {
@@ -320,7 +477,7 @@ class NotebookPageTests {
 
 	@Test
 	@Order(Integer.MAX_VALUE - 1)
-	void windowWhoseServerDiesConnectsToAnother() {
+	void windowWhoseServerDiesConnectsToAnotherAlsoAfterThatOneHasRestarted() {
 		this.left.type("In the middle");
 		this.left.find("#title").sendKeys(" with a");
 		servers.process(0).kill();
@@ -333,9 +490,8 @@ class NotebookPageTests {
 		assertThat(this.left.server()).isIn("127.0.0.1:" + servers.httpPort(1), "127.0.0.1:" + servers.httpPort(2));
 		this.right.type(".");
 		this.left.awaitText("In the middle of a sentence.");
-		this.left.find(".bar nav a[href$='/cluster.html']").click();
-		this.left.find("#interpreters");
-		NotebookWindow cluster = new NotebookWindow(chromium, page(1) + "cluster.html");
+		NotebookWindow cluster = new NotebookWindow(chromium,
+				String.valueOf(this.left.find(".bar nav a[href$='/cluster.html']").getDomProperty("href")));
 		cluster.awaitTextIn("[aria-label=Servers] [data-key='%s']".formatted(servers.address(0)), "Unreachable");
 		cluster.awaitTextIn(".verdict",
 				"2 of 3 servers are reachable. If one of the reachable servers fails, the cluster loses its quorum.");
@@ -345,6 +501,16 @@ class NotebookPageTests {
 		cluster.find("dialog .primary").click();
 		cluster.awaitGone("[aria-label='Stop interpreter-1']");
 		cluster.close();
+
+		await().atMost(Duration.ofMinutes(1))
+			.until(() -> servers.send(1, "GET", "/api/members/%s?token=%s".formatted(servers.address(0), token), "")
+				.status() == 404);
+		IntStream.of(1, 2).forEach((server) -> servers.process(server).kill());
+		this.left.awaitStatus("CONNECTING");
+		this.left.type(" Still here.");
+		servers.restartWithoutQuorum(1);
+		servers.restart(2);
+		this.right.awaitText("In the middle of a sentence. Still here.");
 	}
 
 	@Test
@@ -361,9 +527,15 @@ class NotebookPageTests {
 		this.left.open(this.name + " 2");
 		this.left.open(this.name);
 		this.left.type("pt");
+		this.left.reload();
+		this.left.awaitStatus("READ_ONLY");
+		this.left.awaitParagraphs("kept");
+		this.left.awaitNotes(this.name, "", " 2");
 		this.left.takeScreenshot("read-only");
 		cluster.reload();
 		cluster.awaitTextIn(".verdict", "No quorum");
+		cluster.awaitTextIn("#banner", "Interpreters cannot be started");
+		assertThat(cluster.find("#banner").getText()).doesNotContain("note", "edits");
 		cluster.awaitTextIn("[aria-label=Members]", ":" + servers.httpPort(1));
 		cluster.awaitTextIn("[aria-label=Jobs]", "trashCleaner.deleteOldNotes");
 		cluster.takeScreenshot("no-quorum");

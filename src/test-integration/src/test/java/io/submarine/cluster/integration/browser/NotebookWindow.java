@@ -3,17 +3,17 @@ package io.submarine.cluster.integration.browser;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 
 import org.awaitility.Awaitility;
 import org.awaitility.core.ConditionFactory;
 import org.jspecify.annotations.Nullable;
 import org.openqa.selenium.By;
-import org.openqa.selenium.JavascriptExecutor;
 import org.openqa.selenium.Keys;
 import org.openqa.selenium.StaleElementReferenceException;
-import org.openqa.selenium.WebDriver;
 import org.openqa.selenium.WebElement;
+import org.openqa.selenium.chrome.ChromeDriver;
 import org.openqa.selenium.interactions.Actions;
 
 /** Performs user actions on the notebook page in one browser window. */
@@ -21,19 +21,31 @@ final class NotebookWindow {
 
 	private static final Duration LIMIT = Duration.ofMinutes(3);
 
+	private static final String HOLD = """
+			window.held = [];
+			window.send ??= WebSocket.prototype.send;
+			WebSocket.prototype.send = function (text) {
+				const { op, data } = JSON.parse(text);
+				(%s) ? held.push({ socket: this, text }) : send.call(this, text);
+			};""";
+
 	private final Chromium chromium;
 
 	private final String handle;
 
 	NotebookWindow(Chromium chromium, String url) {
-		this.chromium = chromium;
-		this.handle = chromium.openWindow();
-		driver().get(url);
+		this(chromium);
+		load(url);
 		awaitStatus("AVAILABLE");
 	}
 
+	NotebookWindow(Chromium chromium) {
+		this.chromium = chromium;
+		this.handle = chromium.openWindow();
+	}
+
 	/** Makes this window the current one. */
-	private WebDriver driver() {
+	private ChromeDriver driver() {
 		return this.chromium.driver(this.handle);
 	}
 
@@ -76,7 +88,7 @@ final class NotebookWindow {
 				.filter((found) -> found.getRect().getWidth() > 0)
 				.findFirst(), Optional::isPresent)
 			.orElseThrow();
-		((JavascriptExecutor) driver()).executeScript("arguments[0].click()", button);
+		driver().executeScript("arguments[0].click()", button);
 	}
 
 	void create(String name) {
@@ -124,6 +136,72 @@ final class NotebookWindow {
 		new Actions(driver()).keyDown(Keys.SHIFT).sendKeys(Keys.ENTER).keyUp(Keys.SHIFT).sendKeys(text).perform();
 	}
 
+	/** Presses Alt+Enter, and types the text without a pause. */
+	void typeInNewParagraph(String text) {
+		new Actions(driver()).keyDown(Keys.ALT).sendKeys(Keys.ENTER).keyUp(Keys.ALT).sendKeys(text).perform();
+	}
+
+	/** Waits until the page shows exactly these paragraphs. */
+	void awaitParagraphs(String... texts) {
+		await("paragraphs").until(
+				() -> script("return [...document.querySelectorAll('textarea')].map(({ value }) => value)"),
+				List.of(texts)::equals);
+	}
+
+	/** Waits until the list shows exactly these notes with the given prefix. */
+	void awaitNotes(String prefix, String... rests) {
+		await("notes").until(() -> driver().executeScript("""
+				return [...document.querySelectorAll('#list a')].filter(({ title }) => title.startsWith(arguments[0]))
+					.map(({ title }) => title.slice(arguments[0].length)).sort()""", prefix), List.of(rests)::equals);
+	}
+
+	void doubleClick(String css) {
+		new Actions(driver()).doubleClick(find(css)).perform();
+	}
+
+	/**
+	 * Holds back some of the page's requests, as a cluster does during an outage.
+	 * @param condition a JavaScript expression over the request's op and data
+	 */
+	void hold(String condition) {
+		script(HOLD.formatted(condition));
+	}
+
+	/** Reloads the page, and holds back requests from the first one on. */
+	void reloadAndHold(String condition) {
+		Map<String, Object> added = driver().executeCdpCommand("Page.addScriptToEvaluateOnNewDocument",
+				Map.of("source", HOLD.formatted(condition)));
+		reload();
+		driver().executeCdpCommand("Page.removeScriptToEvaluateOnNewDocument", added);
+	}
+
+	void awaitHeld(long count) {
+		await("held requests").until(() -> script("return held.length"), Long.valueOf(count)::equals);
+	}
+
+	/** Sends the held requests, newest first, and stops holding. */
+	void release() {
+		script("WebSocket.prototype.send = send;"
+				+ "held.splice(0).reverse().forEach(({ socket, text }) => socket.send(text));");
+	}
+
+	/** Responds to the held requests with an error that has the given JSON data. */
+	void failHeld(String data) {
+		script("""
+				held.splice(0).forEach(({ socket, text }) => socket.onmessage(
+					{ data: JSON.stringify({ op: 'ERROR', data: %s, msgId: JSON.parse(text).msgId }) }));"""
+			.formatted(data));
+	}
+
+	void becomePhone() {
+		driver().executeCdpCommand("Emulation.setDeviceMetricsOverride",
+				Map.of("width", 360, "height", 780, "deviceScaleFactor", 1, "mobile", true));
+	}
+
+	String url() {
+		return String.valueOf(driver().getCurrentUrl());
+	}
+
 	/** Returns whether the page would ask the user before it is closed. */
 	boolean warnsBeforeClosing() {
 		return Boolean.TRUE.equals(script("return !dispatchEvent(new Event('beforeunload', { cancelable: true }))"));
@@ -135,7 +213,7 @@ final class NotebookWindow {
 	}
 
 	@Nullable Object script(String code) {
-		return ((JavascriptExecutor) driver()).executeScript(code);
+		return driver().executeScript(code);
 	}
 
 	void awaitStatus(String status) {

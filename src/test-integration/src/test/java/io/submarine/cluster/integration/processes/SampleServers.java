@@ -162,7 +162,7 @@ public final class SampleServers {
 	public void restartWithoutQuorum(int server) {
 		this.processes.set(server, startProcess(server));
 		await("server %s responds".formatted(server)).atMost(START_LIMIT)
-			.until(() -> send(server, "GET", "/api/cluster", "").status() == 200);
+			.until(() -> send(server, "GET", "/actuator/health/liveness", "").status() == 200);
 	}
 
 	private void awaitReady(int server) {
