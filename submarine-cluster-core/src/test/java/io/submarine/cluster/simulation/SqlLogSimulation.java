@@ -75,6 +75,8 @@ final class SqlLogSimulation {
 
 	private long lastToken;
 
+	private int replicas;
+
 	private int started;
 
 	private int steps;
@@ -88,18 +90,9 @@ final class SqlLogSimulation {
 
 	void run() {
 		Stream.of(Fault.values()).filter((fault) -> this.random.nextInt(3) == 0).forEach(this.faults::add);
-		int count = this.random.nextInt(2, 5);
+		this.replicas = this.random.nextInt(2, 5);
 		while (this.time.elapsed().compareTo(FAULTS) < 0) {
-			if (this.instances.size() < count && this.database.confirmsCommits()) {
-				start();
-			}
-			if (!this.instances.isEmpty()) {
-				anyOf(this.instances).act();
-				if (!this.faults.isEmpty() && this.random.nextInt(25) == 0) {
-					inject(anyOf(this.faults), anyOf(this.instances));
-				}
-			}
-			advance(upTo(250));
+			step();
 		}
 		note("faults end");
 		this.instances.forEach(Instance::release);
@@ -111,6 +104,27 @@ final class SqlLogSimulation {
 		checkLoneInstanceKeepsItsLock();
 		if (this.random.nextInt(4) == 0) {
 			checkCompaction();
+		}
+	}
+
+	private void step() {
+		if (this.instances.size() < this.replicas && this.database.confirmsCommits()) {
+			start();
+		}
+		if (!this.instances.isEmpty()) {
+			anyOf(this.instances).act();
+			if (!this.faults.isEmpty() && this.random.nextInt(25) == 0) {
+				inject(anyOf(this.faults), anyOf(this.instances));
+			}
+		}
+		advance(upTo(250));
+	}
+
+	/** Continues the run, with further faults, while an append waits to see its row. */
+	private void fallBehind(Duration duration) {
+		Duration end = this.time.elapsed().plus(duration);
+		while (this.time.elapsed().compareTo(end) < 0 && this.time.elapsed().compareTo(FAULTS) < 0) {
+			step();
 		}
 	}
 
@@ -162,6 +176,7 @@ final class SqlLogSimulation {
 				this.loop.schedule(store::leaveFormerPrimary, duration);
 			}
 			case ROWS_OUT_OF_ORDER -> this.instances.forEach((each) -> each.process.store.showNextRowsOutOfOrder());
+			case BEHIND -> store.duringNextCatchUp(() -> fallBehind(duration.multipliedBy(2)));
 			case RESTORE -> backUpOrRestore();
 			case CLOCK_STEP -> this.database.stepClock(upTo(200_000).minusSeconds(100));
 			case COMPACTION -> {
@@ -289,7 +304,7 @@ final class SqlLogSimulation {
 	private enum Fault {
 
 		CRASH, FREEZE, OUTAGE, PARTITION, LOST_RESPONSE, LATE_STATEMENT, UNCONFIRMED_COMMITS, FAILOVER, FORMER_PRIMARY,
-		ROWS_OUT_OF_ORDER, RESTORE, CLOCK_STEP, COMPACTION
+		ROWS_OUT_OF_ORDER, RESTORE, CLOCK_STEP, COMPACTION, BEHIND
 
 	}
 

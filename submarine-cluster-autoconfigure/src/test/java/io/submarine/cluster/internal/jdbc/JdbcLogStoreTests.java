@@ -286,8 +286,7 @@ class JdbcLogStoreTests extends LogStoreContract {
 
 	private void assertPollUsesThePrimaryKey(long anchor) {
 		String poll = new LogSql(new Schema(schemaFile(), "")).poll;
-		String plan = this.admin.queryForList("EXPLAIN " + poll, LogSql.pollParameters("shop", anchor))
-			.toString();
+		String plan = this.admin.queryForList("EXPLAIN " + poll, LogSql.pollParameters("shop", anchor)).toString();
 		assertThat(plan).containsPattern(is("h2") ? "PRIMARY_KEY\\w+: NAME = \\?\\d\\s+AND IDX"
 				: is("mysql", "mariadb") ? "table=l, [^}]*type=range, [^}]* key=PRIMARY" : "submarine_log_pkey");
 	}
@@ -868,8 +867,9 @@ class JdbcLogStoreTests extends LogStoreContract {
 	}
 
 	/**
-	 * Returns a pool whose prepared statements start with a comment. They have no timeout,
-	 * because the stalled cancellation would block the driver's only timer thread.
+	 * Returns a pool whose prepared statements start with a comment. They have no
+	 * timeout, because the stalled cancellation would block the driver's only timer
+	 * thread.
 	 */
 	private static DataSource withComments(String location) {
 		HikariDataSource pool = new HikariDataSource();
