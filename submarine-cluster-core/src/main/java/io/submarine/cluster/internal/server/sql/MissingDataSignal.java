@@ -44,7 +44,7 @@ final class MissingDataSignal {
 		LogLifecycle.Phase phase = this.lifecycle.phase();
 		LogRuntime runtime = phase.runtime();
 		boolean reloading = runtime == null && phase.threads() != null && !phase.failed();
-		if (reloading || (runtime != null && runtime.follower.trouble().hasFailed())) {
+		if (reloading || (runtime != null && runtime.follower.missesTables())) {
 			try {
 				this.guard.signalMissingData();
 			}
