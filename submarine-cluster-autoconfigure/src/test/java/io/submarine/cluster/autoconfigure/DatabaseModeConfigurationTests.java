@@ -264,7 +264,8 @@ class DatabaseModeConfigurationTests {
 			assertThat(ClassUtils.isPresent("com.zaxxer.hikari.HikariConfig", null)).isFalse();
 			ApplicationContextRunner plain = new ApplicationContextRunner()
 				.withConfiguration(AutoConfigurations.of(ClusterAutoConfiguration.class));
-			plain.run((context) -> assertThat(context).hasNotFailed());
+			plain.withPropertyValues("spring.application.name=alone")
+				.run((context) -> assertThat(context).hasNotFailed());
 			ApplicationContextRunner database = plain.withPropertyValues("submarine.server.addr=database:shop",
 					"submarine.cluster.self=" + args[0]);
 			database
