@@ -29,7 +29,11 @@ final class Compactor {
 
 	static final long INTERVAL_NANOS = Duration.ofSeconds(10).toNanos();
 
-	private static final long MIN_LOG_BYTES = 4L << 20;
+	/**
+	 * How much larger than the state the log must be. If the rows hold little more than
+	 * the current data, a snapshot only stores that data a second time.
+	 */
+	private static final long MIN_SURPLUS_BYTES = 4L << 20;
 
 	private static final long MAX_SNAPSHOT_AGE_MILLIS = Duration.ofDays(1).toMillis();
 
@@ -135,7 +139,7 @@ final class Compactor {
 		AppliedRow own = this.appender.lastConfirmed();
 		Seal newest = newestSeal();
 		return own != null && (newest == null || isOlderThan(newest, MAX_SNAPSHOT_AGE_MILLIS)
-				|| this.size.bytesAfter(newest.row().index()) > Math.max(MIN_LOG_BYTES, own.state().snapshotBytes()));
+				|| this.size.bytesAfter(newest.row().index()) > own.state().snapshotBytes() + MIN_SURPLUS_BYTES);
 	}
 
 	/** A seal from the future of a clock that has been set back is old too. */

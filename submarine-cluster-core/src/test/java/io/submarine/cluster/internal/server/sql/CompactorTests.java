@@ -17,8 +17,8 @@ class CompactorTests extends LogTestSupport {
 			(options) -> options.limits = options.limits.toBuilder().setFeedMaxBytes(1 << 20).build());
 
 	@Test
-	void snapshotIsTakenWhenTheLogExceedsFourMegabytes() {
-		overwrite(3_500_000);
+	void snapshotIsTakenWhenTheLogExceedsTheStateByFourMegabytes() {
+		overwrite(4_800_000);
 		advance(15);
 		assertThat(this.database.seals()).hasSize(1);
 		overwrite(1_000_000);
@@ -26,7 +26,7 @@ class CompactorTests extends LogTestSupport {
 		assertThat(this.database.seals()).hasSize(2);
 		assertThat(this.first.server.databaseView().snapshotAt())
 			.isEqualTo(Instant.ofEpochMilli(this.database.seals().get(0).timeMillis()));
-		assertThat(this.first.server.databaseView().logBytes()).isBetween(4_500_000L, 4_600_000L);
+		assertThat(this.first.server.databaseView().logBytes()).isBetween(5_800_000L, 5_900_000L);
 	}
 
 	@Test
@@ -35,7 +35,7 @@ class CompactorTests extends LogTestSupport {
 			await(this.first.entries.put("k" + i, new byte[100_000]));
 		}
 		RowId snapshot = snapshot();
-		overwrite(5_000_000);
+		overwrite(9_000_000);
 		advance(15);
 		assertThat(this.database.seals().get(0).row()).isEqualTo(snapshot);
 		overwrite(3_000_000);
