@@ -4,6 +4,7 @@ import java.util.ArrayList;
 import java.util.List;
 
 import io.submarine.cluster.internal.protocol.Command;
+import io.submarine.cluster.internal.protocol.Entry;
 import io.submarine.cluster.internal.protocol.Failure;
 import io.submarine.cluster.internal.protocol.FormatLevel;
 import io.submarine.cluster.internal.protocol.Keys;
@@ -24,12 +25,19 @@ public final class DryRun {
 	/** An upper bound for the memory that an entry or task needs beyond its data. */
 	private static final int MAX_OVERHEAD = 1024;
 
+	/**
+	 * The size of the commands in a sequence that may enter the log although their
+	 * predecessors will probably displace them. Without this allowance, a nearly full
+	 * store would commit small writes one at a time.
+	 */
+	private static final int MAX_DISPLACED_BYTES = 32 << 10;
+
 	private DryRun() {
 	}
 
 	/**
-	 * Estimates without a lookup whether a dry run of the command is worthwhile. A wrong
-	 * estimate is harmless, because the state machine enforces all limits.
+	 * Estimates cheaply whether a dry run of the command is worthwhile. A wrong estimate
+	 * is harmless, because the state machine enforces all limits.
 	 * @param bytesAhead the size of the commands that are applied before this one
 	 */
 	public static boolean isNearLimit(ClusterState state, Command command, long bytesAhead) {
@@ -74,7 +82,12 @@ public final class DryRun {
 		}
 		long reserve = Keys.isReserved(put.getKey()) ? state.limits().getReserveBytes() : 0;
 		return size > state.limits().getMaxValueBytes()
-				|| state.storeBytes() + demand - reserve > state.limits().getMaxStoreBytes();
+				|| (state.storeBytes() + demand - reserve > state.limits().getMaxStoreBytes() && grows(state, put));
+	}
+
+	private static boolean grows(ClusterState state, Put put) {
+		Entry present = state.get(put.getKey());
+		return present == null || present.getValue().size() < put.getValue().size();
 	}
 
 	private static boolean isNearTaskQuota(ClusterState state, long demand) {
@@ -84,17 +97,23 @@ public final class DryRun {
 	/**
 	 * Decides about the first commands of a sequence. A command fails only if it exceeds
 	 * a limit both in the given state and after the commands before it. The decisions end
-	 * before a command that only its predecessors displace, because they may still fail.
+	 * before a large command that only its predecessors displace, because they may still
+	 * fail.
 	 * @return the failure or {@code null} for each decided command, of which there is at
 	 * least one
 	 */
 	public static List<@Nullable Failure> failures(ClusterState state, List<Command> commands) {
 		Draft sequence = new Draft(state);
 		List<@Nullable Failure> failures = new ArrayList<>();
+		long displacedBytes = 0;
 		for (Command command : commands) {
 			Failure failure = failure(sequence, command);
 			if (failure != null && !failures.isEmpty() && failure(new Draft(state), command) == null) {
-				break;
+				displacedBytes += command.getSerializedSize();
+				if (displacedBytes > MAX_DISPLACED_BYTES) {
+					break;
+				}
+				failure = null;
 			}
 			failures.add(failure);
 		}

@@ -13,6 +13,8 @@ import io.submarine.cluster.internal.protocol.Quota;
 import io.submarine.cluster.internal.protocol.TaskEdit;
 import io.submarine.cluster.internal.protocol.TaskKeys;
 import io.submarine.cluster.internal.protocol.Keys;
+import io.submarine.cluster.internal.state.ClusterState;
+import io.submarine.cluster.internal.state.DryRun;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
@@ -124,12 +126,23 @@ class LimitScreenTests extends LogTestSupport {
 	}
 
 	@Test
-	void writeThatFitsIntoAFullStoreNeedsNoAdditionalStatement() {
-		long polls = this.first.store.polls();
-		await(this.first.put("small"));
-		long usual = this.first.store.polls() - polls;
-		await(put(this.first, "one"));
-		assertThat(this.first.store.polls() - polls).isEqualTo(2 * usual);
+	void onlyWritesThatAddDataNearALimitAreChecked() {
+		ClusterState state = state(this.first);
+		assertThat(DryRun.isNearLimit(state, putCommand("three", LARGE), 0)).isTrue();
+		assertThat(DryRun.isNearLimit(state, putCommand("three", 1000), 0)).isFalse();
+		assertThat(DryRun.isNearLimit(state, putCommand("one", LARGE), 0)).isFalse();
+	}
+
+	@Test
+	void smallWritesThatCompeteForTheLastRoomShareALogEntry() {
+		List<Command> puts = IntStream.range(0, 30).mapToObj((i) -> putCommand("k" + i, 1000)).toList();
+		assertThat(DryRun.failures(state(this.first), puts)).hasSize(30).containsOnlyNulls();
+	}
+
+	private static Command putCommand(String key, int bytes) {
+		return Command.newBuilder()
+			.setPut(Put.newBuilder().setKey(key).setValue(ByteString.copyFrom(new byte[bytes])))
+			.build();
 	}
 
 	private static CompletableFuture<?> put(LogInstance instance, String key) {
