@@ -52,41 +52,29 @@
 
 	<profiles>
 		<profile>
-			<!-- Applies the static checks for test code. Unlike the profile "full", it does not check the library again. -->
-			<id>lint-benchmarks</id>
+			<!-- The benchmarks get the static checks for test code, which do not include NullAway. -->
+			<id>full</id>
+			<properties>
+				<!-- Each system that is compared brings its own dependencies. -->
+				<enforcer.skip>true</enforcer.skip>
+				<mdep.analyze.skip>true</mdep.analyze.skip>
+			</properties>
 			<build>
 				<plugins>
 					<plugin>
 						<groupId>org.apache.maven.plugins</groupId>
 						<artifactId>maven-compiler-plugin</artifactId>
-						<configuration>
-							<failOnWarning>true</failOnWarning>
-							<!-- Checks the tests even with -Dmaven.test.skip. -->
-							<skip>false</skip>
-							<annotationProcessorPaths>
-								<path>
-									<groupId>com.google.errorprone</groupId>
-									<artifactId>error_prone_core</artifactId>
-									<version>${error-prone.version}</version>
-								</path>
-							</annotationProcessorPaths>
-							<compilerArgs>
-								<arg>-Xlint:${compiler.lint}</arg>
-								<arg>-XDcompilePolicy=simple</arg>
-								<arg>--should-stop=ifError=FLOW</arg>
-								<arg>-Xplugin:ErrorProne -Xep:DefaultLocale:ERROR</arg>
-							</compilerArgs>
-						</configuration>
-					</plugin>
-					<plugin>
-						<groupId>io.spring.javaformat</groupId>
-						<artifactId>spring-javaformat-maven-plugin</artifactId>
 						<executions>
 							<execution>
-								<phase>validate</phase>
-								<goals>
-									<goal>validate</goal>
-								</goals>
+								<id>default-compile</id>
+								<configuration>
+									<compilerArgs>
+										<arg>-Xlint:${compiler.lint}</arg>
+										<arg>-XDcompilePolicy=simple</arg>
+										<arg>--should-stop=ifError=FLOW</arg>
+										<arg>-Xplugin:ErrorProne -Xep:DefaultLocale:ERROR -Xep:NullAway:OFF</arg>
+									</compilerArgs>
+								</configuration>
 							</execution>
 						</executions>
 					</plugin>

@@ -94,8 +94,8 @@
 
 	<profiles>
 		<profile>
-			<!-- Applies the static checks for test code. Unlike the profile "full", it does not check the library again. -->
-			<id>lint-benchmarks</id>
+			<!-- Applies the static checks for test code. This module does not inherit them. -->
+			<id>full</id>
 			<build>
 				<plugins>
 					<plugin>
@@ -103,8 +103,6 @@
 						<artifactId>maven-compiler-plugin</artifactId>
 						<configuration>
 							<failOnWarning>true</failOnWarning>
-							<!-- Checks the tests even with -Dmaven.test.skip. -->
-							<skip>false</skip>
 							<annotationProcessorPaths>
 								<path>
 									<groupId>com.google.errorprone</groupId>
