@@ -141,10 +141,21 @@ class DeploymentMistakesTests {
 	@Test
 	void testsAndOtherApplicationsIgnoreTheDataOfASingleInstance(CapturedOutput log) {
 		write(instance("a"));
-		write(instance("a", DATABASE, "submarine.cluster.data-dir=" + this.home.resolve("temporary")));
 		write(deployed("a", SERVER_URL, "spring.application.name=billing"));
+		write(instance("a", DATABASE, "submarine.cluster.data-dir=" + this.home.resolve("temporary")));
 		assertThat(clusters()).containsExactlyInAnyOrder("submarine-server/shop", "submarine-server/billing");
 		assertThat(log).doesNotContain("contains data");
+	}
+
+	@Test
+	void renamedApplicationMustChooseBetweenItsClusterAndANewOne() {
+		write(deployed("a", SERVER_URL));
+		ApplicationContextRunner renamed = deployed("b", SERVER_URL, "spring.application.name=store");
+		assertFails(renamed, "already contains the cluster 'shop'", "'database:shop'", "'database:store'");
+		assertThat(clusters()).containsExactly("submarine-server/shop");
+		assertKept(renamed.withPropertyValues(DATABASE));
+		write(renamed.withPropertyValues("submarine.server.addr=database:store"));
+		assertKept(renamed);
 	}
 
 	@Test

@@ -9,17 +9,18 @@ import io.submarine.cluster.internal.properties.ClusterName;
 import io.submarine.cluster.internal.sqllog.CreationGuard;
 
 /**
- * Refuses a new cluster during a restore, beside the same cluster in another environment,
- * and beside data on this machine.
+ * Refuses a new cluster during a restore, beside a cluster that is probably the intended
+ * one, and beside data on this machine.
  * <p>
  * The name in a cluster's rows records its environment. Only the creation is checked, so
  * that all clusters that already share a database still open.
  *
  * @param rowKey the name in the rows, which consists of the cluster, the name after
  * {@code database:} and an optional environment, separated by slashes
+ * @param byDefault whether the name comes from the application instead of the address
  */
-record DatabaseCreationGuard(ClusterName name, String rowKey, RestoreSignal restore, StoredClusters stored,
-		LocalData local) implements CreationGuard {
+record DatabaseCreationGuard(ClusterName name, String rowKey, boolean byDefault, RestoreSignal restore,
+		StoredClusters stored, LocalData local) implements CreationGuard {
 
 	@Override
 	public void checkCreation() {
@@ -45,8 +46,12 @@ record DatabaseCreationGuard(ClusterName name, String rowKey, RestoreSignal rest
 		return key.replaceFirst("(?s)^([^/]*/[^/]*)/.*", "$1");
 	}
 
+	private static String[] parts(String key) {
+		return key.split("/", 3);
+	}
+
 	private static String describe(String key) {
-		String[] parts = key.split("/", 3);
+		String[] parts = parts(key);
 		return "'%s' %s".formatted(parts[1],
 				(parts.length > 2) ? "in the environment '%s'".formatted(parts[2]) : "without an environment");
 	}
@@ -54,6 +59,23 @@ record DatabaseCreationGuard(ClusterName name, String rowKey, RestoreSignal rest
 	@Override
 	public void checkEmptyCreation() {
 		this.local.checkNewDatabaseCluster();
+		if (this.byDefault) {
+			requireNoOtherCluster();
+		}
+	}
+
+	/** The application may have been renamed, or its address may have been forgotten. */
+	private void requireNoOtherCluster() {
+		List<String> names = this.stored.names((key) -> key.startsWith(this.name.cluster() + "/"));
+		if (!names.isEmpty() && !names.contains(this.rowKey)) {
+			String other = names.getFirst();
+			throw new ClusterStartException(
+					("%s is not set, so this instance would create the empty cluster %s. However, the database "
+							+ "already contains the cluster %s, which may hold the data of this application.")
+						.formatted(this.name.addressProperty(), describe(this.rowKey), describe(other)),
+					"To join that cluster, set %s to 'database:%s'. To create a separate cluster, set it to 'database:%s'."
+						.formatted(this.name.addressProperty(), parts(other)[1], parts(this.rowKey)[1]));
+		}
 	}
 
 	@Override

@@ -101,8 +101,11 @@ public record DatabaseSetup(ClusterName name, String databaseName, Environment e
 		InMemoryClaim claim = closer.add(new InMemoryClaim(Path.of(directory() + ".in-memory")));
 		store.checkUrlWith((url) -> checkEmbedded(url, claim));
 		JdbcEarlierTables earlier = new JdbcEarlierTables(store, rowKey(), this.name.cluster(), Clock.SYSTEM);
-		return withDatabase.apply(new ClusterTables(store, earlier, new DatabaseCreationGuard(this.name, rowKey(),
-				RestoreSignal.protecting(store, rowKey(), Clock.SYSTEM), new StoredClusters(store, earlier), local)));
+		boolean byDefault = DefaultAddress.databaseName(this.name, this.environment) != null;
+		return withDatabase.apply(new ClusterTables(store, earlier,
+				new DatabaseCreationGuard(this.name, rowKey(), byDefault,
+						RestoreSignal.protecting(store, rowKey(), Clock.SYSTEM), new StoredClusters(store, earlier),
+						local)));
 	}
 
 	private void checkEmbedded(String url, InMemoryClaim claim) {

@@ -79,8 +79,8 @@ record Snapshots(LogStore store, String cluster, int formatLevel) {
 		}
 		throw new LogStoreException(Problem.UNAVAILABLE,
 				("The cluster %s in the table submarine_snapshot. If the database is being restored, wait until the "
-						+ "restore has finished. Otherwise, restore the tables, or empty submarine_log and start an "
-						+ "instance to create a new cluster.")
+						+ "restore has finished. Otherwise, restore the tables, or stop all instances and empty "
+						+ "submarine_log to create a new cluster.")
 					.formatted(problem),
 				false, null);
 	}
