@@ -55,6 +55,8 @@ class PublicApiTests {
 			Map.entry("SnapshotFormatException", "SnapshotFiles converts it to a ClusterStartException"),
 			Map.entry("Escaped", "it is only passed to the logging system"),
 			Map.entry("UnreadableEventException", "it becomes a dead letter or a ReadFailedException"),
+			Map.entry("UnreadableValueException",
+					"it becomes a ReadFailedException, or is thrown as a JacksonException"),
 			Map.entry("EndpointProblemException", "it becomes the response of an Actuator endpoint"),
 			Map.entry("MismatchException", "it aborts startup before the types of the core are safe to use"));
 

@@ -41,7 +41,7 @@ class RegistrationInClusterTests {
 	private static final String FIELDS = "{\"INTP_TSERVER_HOST\":\"a\",\"INTP_TSERVER_PORT\":1}";
 
 	/** Exceeds the initial limit, so it applies only when all servers have reported. */
-	private static final long STORE_BYTES = 300L << 20;
+	private static final long STORE_BYTES = 200L << 20;
 
 	@TempDir
 	private Path root;

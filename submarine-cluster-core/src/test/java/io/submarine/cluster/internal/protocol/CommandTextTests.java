@@ -29,12 +29,12 @@ class CommandTextTests {
 	}
 
 	/**
-	 * Returns one command for each string field. Member reports are excluded, because
-	 * servers never accept them from clients.
+	 * Returns one command for each string field. Member reports and the failures of
+	 * cancellations are excluded, because servers never accept them from clients.
 	 */
 	private static List<Command> commandsWith(String text) {
 		return withOneField(Command.getDefaultInstance(), text).map(Command.class::cast)
-			.filter((command) -> !command.hasMemberReport())
+			.filter((command) -> !command.hasMemberReport() && !command.getCancel().hasFailure())
 			.toList();
 	}
 

@@ -32,8 +32,8 @@ class TaskDataTests {
 	@CsvSource(delimiter = '|', quoteCharacter = '`', textBlock = """
 			{'id':7,'coupon':'x'}                              | $.coupon would be dropped
 			{'id':7,'lines':[{'sku':'a'},{'sku':'b','vat':1}]} | $.lines[1].vat would be dropped
-			{'id':7,'tags':['a','a']}                          | Order["tags"]
-			{'id':7,'day':'2026-03-01T10:15:00'}               | Order["day"]
+			{'id':7,'tags':['a','a']}                          | Property 'tags' is unreadable
+			{'id':7,'day':'2026-03-01T10:15:00'}               | Property 'day' is unreadable
 			{'id':7,'weight':0.123456789012}                   | $.weight would be dropped or changed
 			""")
 	void dataThatTheTypeWouldDropOrChangeIsRefused(String json, String cause) {

@@ -3,6 +3,7 @@ package io.submarine.cluster.internal.server.replicated;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.IntSupplier;
@@ -24,10 +25,12 @@ import io.submarine.cluster.internal.protocol.Command;
 import io.submarine.cluster.internal.protocol.Connection;
 import io.submarine.cluster.internal.protocol.LeaseExpire;
 import io.submarine.cluster.internal.protocol.LeaseMark;
+import io.submarine.cluster.internal.protocol.Operation;
 import io.submarine.cluster.internal.protocol.Query;
 import io.submarine.cluster.internal.protocol.Refusal;
 import io.submarine.cluster.internal.protocol.StatusQuery;
 import io.submarine.cluster.internal.protocol.StatusReply;
+import io.submarine.cluster.internal.protocol.Transaction;
 import io.submarine.cluster.internal.transport.GrpcConnector;
 import io.submarine.cluster.internal.transport.Loopback;
 import io.submarine.cluster.internal.transport.TransportSettings;
@@ -160,10 +163,13 @@ class ThreeServersTests {
 	void leaderSendsFewExtraHeartbeatsWhileWritesAreQueued() {
 		JRaftClusterServer leader = cluster.leader();
 		TestClient client = TestClient.of(leader);
-		Command put = TestClient.put("series", "v".repeat(300_000));
+		Operation part = Operation.newBuilder().setPut(TestClient.put("series", "v".repeat(60_000)).getPut()).build();
+		Command large = Command.newBuilder()
+			.setTransaction(Transaction.newBuilder().addAllSuccess(Collections.nCopies(5, part)))
+			.build();
 		long index = leader.view().appliedIndex();
 		IntSupplier extra = extraHeartbeats();
-		List<CompletableFuture<CallReply>> replies = Stream.generate(() -> client.submit(put)).limit(30).toList();
+		List<CompletableFuture<CallReply>> replies = Stream.generate(() -> client.submit(large)).limit(30).toList();
 		assertThat(replies).allSatisfy((reply) -> assertThat(TestClient.await(reply).hasRefusal()).isFalse());
 		long entries = leader.view().appliedIndex() - index;
 		assertThat(entries).isGreaterThanOrEqualTo(15);
