@@ -416,6 +416,7 @@
 						</goals>
 						<configuration>
 							<groups>simulation</groups>
+							<forkCount>2</forkCount>
 							<argLine>@{argLine} -XX:TieredStopAtLevel=4</argLine>
 						</configuration>
 					</execution>
