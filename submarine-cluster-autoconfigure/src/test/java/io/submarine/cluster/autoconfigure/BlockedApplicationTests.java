@@ -36,6 +36,7 @@ import org.springframework.context.annotation.Bean;
 import org.springframework.context.event.EventListener;
 import org.springframework.util.ClassUtils;
 
+import io.submarine.cluster.ClusterMember.State;
 import io.submarine.cluster.ClusterStatus;
 import io.submarine.cluster.ClusterStatusChangedEvent;
 import io.submarine.cluster.internal.actuator.metrics.ClusterMetrics;
@@ -255,7 +256,7 @@ class BlockedApplicationTests {
 			assertEvictionArrives(client);
 			assertInternalTopicsAreDelivered(client.getBean(ClusterInstance.class));
 			assertRateLimitWorks();
-			assertServerRegistersAgain(client.getBean(ClusterInstance.class));
+			assertServerUpdatesItsRecord(client.getBean(ClusterInstance.class));
 		});
 	}
 
@@ -297,13 +298,17 @@ class BlockedApplicationTests {
 			.tryConsume(1)).isTrue();
 	}
 
-	private void assertServerRegistersAgain(ClusterInstance client) {
+	private void assertServerUpdatesItsRecord(ClusterInstance client) {
 		String id = this.server.view().self();
-		await().until(() -> client.members().find(id).isPresent());
+		awaitState(client, id, State.UP);
 		this.server.drain(LIMIT);
-		await().until(() -> client.members().find(id).isEmpty());
+		awaitState(client, id, State.DRAINING);
 		this.server.undrain();
-		await().until(() -> client.members().find(id).isPresent());
+		awaitState(client, id, State.UP);
+	}
+
+	private static void awaitState(ClusterInstance observer, String id, State state) {
+		await().until(() -> observer.members().find(id).filter((member) -> member.state() == state).isPresent());
 	}
 
 	static class Application {

@@ -8,6 +8,7 @@ import java.util.concurrent.FutureTask;
 
 import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
 import io.submarine.cluster.Cluster;
+import io.submarine.cluster.ClusterMember.State;
 import io.submarine.cluster.NotAppliedException.Reason;
 import io.submarine.cluster.internal.actuator.endpoint.ClusterEndpoint;
 import io.submarine.cluster.internal.actuator.metrics.ClusterMetrics;
@@ -56,20 +57,25 @@ class LockAutoConfigurationTests {
 	}
 
 	@Test
-	void undrainedInterpreterRegistersAgainAfterItsStartupLockWasReleased() {
+	void interpreterIsDrainedAndRegistersAgainAfterItsStartupLockWasReleased() {
 		Cluster server = this.instances.start().getBean(Cluster.class);
-		Cluster interpreter;
+		ConfigurableApplicationContext interpreter;
 		try (ClusterLock lock = server.locks().acquire("interpreter/client-1")) {
-			interpreter = this.instances
-				.start(Object.class, "submarine.interpreter.server=127.0.0.1:1",
-						"submarine.interpreter.start-id=" + lock.key(), "submarine.interpreter.fencing=" + lock.token())
-				.getBean(Cluster.class);
-			await().until(() -> server.members().find("client-1").isPresent());
+			interpreter = this.instances.start(Object.class, "submarine.interpreter.server=127.0.0.1:1",
+					"submarine.interpreter.start-id=" + lock.key(), "submarine.interpreter.fencing=" + lock.token());
+			awaitState(server, State.UP);
 		}
-		interpreter.drain(Duration.ofSeconds(30));
+		interpreter.getBean(Cluster.class).drain(Duration.ofSeconds(30));
+		awaitState(server, State.DRAINING);
+		interpreter.stop();
 		await().until(() -> server.members().find("client-1").isEmpty());
-		interpreter.undrain();
-		await().until(() -> server.members().find("client-1").isPresent());
+		interpreter.start();
+		awaitState(server, State.UP);
+	}
+
+	private static void awaitState(Cluster observer, State state) {
+		await()
+			.until(() -> observer.members().find("client-1").filter((member) -> member.state() == state).isPresent());
 	}
 
 	@Test
