@@ -55,7 +55,7 @@ public class ListeningServerMain {
 	public static final String RECEIVED = "received %s %s.%n";
 
 	/** Printed when the listener is notified of a gap. */
-	public static final String GAP = "missed ";
+	public static final String GAP = "gap of the printing listener: ";
 
 	/** Printed when the leader changes, followed by its address. */
 	public static final String LEADER = "led by ";
