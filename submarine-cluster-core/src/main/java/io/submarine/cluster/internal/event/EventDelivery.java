@@ -90,8 +90,7 @@ final class EventDelivery {
 	 */
 	boolean deliver(FeedGap gap, StopSignal stop) {
 		this.observer.get().gap();
-		logger.warn("Listener '{}' has missed {}. Events among those changes will not be delivered.", this.listener,
-				gap);
+		logger.warn("Listener '{}' has missed {}. Missed events are not delivered later.", this.listener, gap);
 		return attempt(gap, () -> {
 			this.target.onGap(gap);
 			return false;
