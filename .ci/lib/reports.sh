@@ -62,13 +62,13 @@ check_tested_databases() {
 	fi
 }
 
-# The upgrade tests are skipped if they do not receive the earlier builds, which must not go unnoticed.
-check_upgrade_tests() {
-	local class report
-	for class in UpgradeTests DatabaseUpgradeTests; do
-		report="src/test-integration/target/surefire-reports/TEST-io.submarine.cluster.integration.faults.$class.xml"
-		grep -q '<testcase ' "$report" || fail "$class did not run"
-		awk '/<skipped/ && !/long-faults/ { exit 1 }' "$report" || fail "$class was skipped"
+# require_complete CLASS...: fails if one of these test classes has skipped a test that does not belong to the long form.
+require_complete() {
+	local class reports
+	for class in "$@"; do
+		mapfile -t reports < <(find . -path "*/target/surefire-reports/TEST-*.$class.xml")
+		grep -q '<testcase ' /dev/null "${reports[@]}" || fail "$class did not run"
+		awk '/<skipped/ && !/long-faults/ { exit 1 }' "${reports[@]}" || fail "$class was skipped"
 	done
 }
 
