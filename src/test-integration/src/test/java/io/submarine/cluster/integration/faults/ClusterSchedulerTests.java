@@ -64,7 +64,7 @@ class ClusterSchedulerTests {
 		second.process().kill();
 		long next = awaitRun(all, "delayed", crashed.at());
 		assertThat(next).isGreaterThan(killed);
-		DocumentedTime.EXPIRY.assertKept("next run after a kill", killed, next);
+		DocumentedTime.NEXT_RUN.assertKept("next run after a kill", killed, next);
 		awaitRun(all, "cron", next);
 		assertThat(third.process().terminate(ClusterProcesses.LIMIT)).isTrue();
 
