@@ -1,54 +1,30 @@
 package io.submarine.cluster.upgrade;
 
-import io.submarine.cluster.testing.DatabaseServer;
-import io.submarine.cluster.testing.MySqlServer;
-import io.submarine.cluster.testing.PostgresServer;
+import io.submarine.cluster.testing.PlatformServer;
 import org.junit.jupiter.api.Tag;
-import org.junit.jupiter.params.AfterParameterizedClassInvocation;
-import org.junit.jupiter.params.BeforeParameterizedClassInvocation;
 import org.junit.jupiter.params.ParameterizedClass;
-import org.junit.jupiter.params.provider.ValueSource;
-
-import static org.junit.jupiter.api.Assumptions.assumeTrue;
+import org.junit.jupiter.params.provider.MethodSource;
 
 /** Loads the recorded tables into PostgreSQL and MariaDB. */
 @Tag("server")
-@ParameterizedClass
-@ValueSource(strings = { "postgresql", "mysql" })
+@ParameterizedClass(allowZeroInvocations = true)
+@MethodSource(PlatformServer.INSTALLED)
 class RecordedReleaseOnServersTests extends RecordedReleaseTests {
 
-	private static DatabaseServer server;
+	private final PlatformServer database;
 
-	private final String platform;
-
-	RecordedReleaseOnServersTests(String platform) {
-		this.platform = platform;
-	}
-
-	@BeforeParameterizedClassInvocation
-	static void startServer(String platform) {
-		boolean postgres = platform.equals("postgresql");
-		assumeTrue(postgres ? PostgresServer.isInstalled() : MySqlServer.Product.MARIADB.isInstalled(),
-				"the database is not installed");
-		server = postgres ? PostgresServer.start() : new MySqlServer(MySqlServer.Product.MARIADB);
-	}
-
-	@AfterParameterizedClassInvocation
-	static void stopServer() {
-		if (server != null) {
-			server.close();
-			server = null;
-		}
+	RecordedReleaseOnServersTests(PlatformServer database) {
+		this.database = database;
 	}
 
 	@Override
 	String createDatabase() {
-		return server.createDatabase();
+		return this.database.server().createDatabase();
 	}
 
 	@Override
 	String platform() {
-		return this.platform;
+		return this.database.platform();
 	}
 
 }
