@@ -14,6 +14,7 @@ import java.util.stream.Stream;
 import io.submarine.cluster.internal.client.RoutedClusterClient;
 import io.submarine.cluster.internal.client.TestSettings;
 import io.submarine.cluster.internal.protocol.Command;
+import io.submarine.cluster.internal.protocol.FormatLevel;
 import io.submarine.cluster.internal.protocol.Registration;
 import io.submarine.cluster.internal.protocol.Reply;
 import io.submarine.cluster.internal.protocol.TaskEdit;
@@ -67,7 +68,7 @@ final class TaskSimulation {
 		this.time = new SimulatedScheduler(seed);
 		this.random = this.time.newRandom();
 		this.invariants = new TaskInvariants(this.time.newRandom());
-		this.cluster = new SimulatedCluster(this.time, 2, (batch, applied) -> {
+		this.cluster = new SimulatedCluster(this.time, FormatLevel.NEWEST, (batch, applied) -> {
 			this.invariants.committed(batch, applied);
 			batch.getCommandsList()
 				.stream()
