@@ -66,7 +66,7 @@ final class OpenPages {
 				.isPresent();
 		}
 		catch (ClusterException ex) {
-			log.debug("Failed to look up the origin {}, so it is refused for now", origin, ex);
+			log.debug("Failed to look up the origin {}, so this request is refused", origin, ex);
 			return false;
 		}
 	}

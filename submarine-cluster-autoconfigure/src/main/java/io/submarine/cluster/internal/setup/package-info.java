@@ -10,7 +10,7 @@
  * {@code ClusterSecurity} selects the secret or the certificates, and {@code LocalMember}
  * describes the instance to the other members.
  * <p>
- * Three classes keep a mistake from creating a second or an empty cluster.
+ * Three classes prevent a mistake from creating a second or an empty cluster.
  * {@code properties.DefaultAddress} handles a missing address, {@code LocalData} finds
  * data that would be left behind, and {@code DatabaseCreationGuard} checks the database.
  * <p>

@@ -3,7 +3,7 @@ package io.submarine.cluster.internal.sqllog;
 import io.submarine.cluster.ClusterStartException;
 
 /**
- * Keeps a starting instance from creating a cluster whose data exists elsewhere, or is
+ * Prevents a starting instance from creating a cluster whose data exists elsewhere, or is
  * about to be restored. All methods block, and throw {@link LogStoreException} if a
  * statement fails.
  */

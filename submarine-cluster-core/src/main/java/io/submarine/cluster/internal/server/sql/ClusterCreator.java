@@ -23,7 +23,7 @@ import io.submarine.cluster.internal.support.concurrent.Loggers;
  * Creates the log of a cluster that has none, from the tables of an earlier release, from
  * a backup, or empty. Only a starting instance does so. A running instance that finds no
  * log waits, because somebody may be restoring the database, and its
- * {@link MissingDataSignal} keeps starting instances from creating a log meanwhile.
+ * {@link MissingDataSignal} prevents starting instances from creating a log meanwhile.
  *
  * @param context the settings and the tables
  */

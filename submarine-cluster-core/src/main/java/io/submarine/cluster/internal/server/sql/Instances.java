@@ -147,7 +147,7 @@ final class Instances {
 	}
 
 	/**
-	 * Returns the limits that each server wants. A silent server still counts, so that a
+	 * Returns the limits that each server wants. An unresponsive server still counts, so that a
 	 * pause or a restart after a crash does not leave the decision to the others.
 	 */
 	synchronized List<Limits> wantedLimits() {
