@@ -507,10 +507,11 @@ class NotebookPageTests {
 				.status() == 404);
 		IntStream.of(1, 2).forEach((server) -> servers.process(server).kill());
 		this.left.awaitStatus("CONNECTING");
-		this.left.type(" Still here.");
+		// The cursor has stayed before the period that the other window has typed.
+		this.left.type(", still here");
 		servers.restartWithoutQuorum(1);
 		servers.restart(2);
-		this.right.awaitText("In the middle of a sentence. Still here.");
+		this.right.awaitText("In the middle of a sentence, still here.");
 	}
 
 	@Test
