@@ -197,8 +197,9 @@ public final class TaskTemplate implements ClusterTasks {
 		}
 		else if (this.outbox != null && CallingThread.isInWritableTransaction()) {
 			throw invalid("The change of " + TaskKeys.describe(edit.getKey()) + " cannot be part of the current "
-					+ "transaction, which is not a JDBC transaction whose database has the table submarine_outbox. "
-					+ "Create that table, or make the call in a @TransactionalEventListener method.");
+					+ "transaction, which has no outbox. The outbox needs the table submarine_outbox, and a JDBC or JPA "
+					+ "transaction manager that is a bean. With a routing DataSource, only the default target has an "
+					+ "outbox. Without one, make the call in a @TransactionalEventListener method.");
 		}
 		else if (this.outbox != null && !CallingThread.isInTransaction() && ReactiveTransactions.mayIncludeCaller()) {
 			throw invalid("The change of " + TaskKeys.describe(edit.getKey()) + " was not stored because "
