@@ -15,6 +15,7 @@ import javax.sql.DataSource;
 import io.submarine.cluster.Cluster;
 import io.submarine.cluster.internal.properties.Deployed;
 import io.submarine.cluster.testing.FreePorts;
+import io.submarine.cluster.testing.PostgresServer;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
@@ -37,6 +38,7 @@ import org.springframework.jdbc.core.JdbcTemplate;
 import org.springframework.jdbc.datasource.DriverManagerDataSource;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 /** Mistakes in a configuration must create neither a second nor an empty cluster. */
 @Tag("server")
@@ -151,11 +153,42 @@ class DeploymentMistakesTests {
 	void renamedApplicationMustChooseBetweenItsClusterAndANewOne() {
 		write(deployed("a", SERVER_URL));
 		ApplicationContextRunner renamed = deployed("b", SERVER_URL, "spring.application.name=store");
-		assertFails(renamed, "already contains the cluster 'shop'", "'database:shop'", "'database:store'");
+		assertFails(renamed, "already contains the cluster 'shop'", "'database:shop'", "'database:store'",
+				"restore spring.application.name");
 		assertThat(clusters()).containsExactly("submarine-server/shop");
 		assertKept(renamed.withPropertyValues(DATABASE));
 		write(renamed.withPropertyValues("submarine.server.addr=database:store"));
 		assertKept(renamed);
+	}
+
+	@Test
+	void mistypedNameDoesNotCreateASecondClusterOfTheApplication() {
+		write(deployed("a", SERVER_URL));
+		ApplicationContextRunner mistyped = deployed("b", "submarine.server.addr=database:shpo");
+		assertFails(mistyped, "'database:shpo'", "already contains the cluster 'shop'", "'database:shop'");
+		assertThat(clusters()).containsExactly("submarine-server/shop");
+		write(mistyped.withPropertyValues("submarine.cluster.environment=staging"));
+		assertThat(clusters()).containsExactlyInAnyOrder("submarine-server/shop", "submarine-server/shpo/staging");
+	}
+
+	@Test
+	void otherSchemaDoesNotCreateASecondCluster() {
+		assumeTrue(PostgresServer.isInstalled(), "PostgreSQL is not installed");
+		try (PostgresServer postgres = PostgresServer.start()) {
+			String url = postgres.createDatabase();
+			new JdbcTemplate(new DriverManagerDataSource(url)).execute("CREATE SCHEMA \"Old Shop\"; CREATE SCHEMA app");
+			write(inSchema(url, "Old Shop"));
+			assertFails(inSchema(url, "app"), "The schema \"Old Shop\" of this database contains the cluster 'shop'");
+			assertKept(inSchema(url, "Old Shop"));
+			write(inSchema(url, "app").withPropertyValues("submarine.cluster.environment=staging"));
+		}
+	}
+
+	private ApplicationContextRunner inSchema(String url, String schema) {
+		DriverManagerDataSource source = new DriverManagerDataSource(url);
+		source.setSchema(schema);
+		return deployed("a", SERVER_URL).withAllowBeanDefinitionOverriding(true)
+			.withBean("dataSource", DataSource.class, () -> source);
 	}
 
 	@Test

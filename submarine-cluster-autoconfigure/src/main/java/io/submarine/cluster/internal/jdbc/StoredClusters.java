@@ -2,6 +2,7 @@ package io.submarine.cluster.internal.jdbc;
 
 import java.sql.SQLException;
 import java.util.List;
+import java.util.Optional;
 import java.util.function.Predicate;
 import java.util.stream.Stream;
 
@@ -9,6 +10,12 @@ import java.util.stream.Stream;
  * Finds the clusters that have data in the database.
  */
 public record StoredClusters(JdbcLogStore store, JdbcEarlierTables earlier) {
+
+	private static final String OTHER_SCHEMAS = """
+			SELECT relnamespace::regnamespace::text FROM pg_class
+			WHERE relname = 'submarine_log' AND relkind IN ('r', 'p') AND oid <> 'submarine_log'::regclass
+				AND has_schema_privilege(relnamespace, 'USAGE') AND has_table_privilege(oid, 'SELECT')
+			ORDER BY 1""";
 
 	/** Returns the matching values of the column {@code name}. */
 	public List<String> names(Predicate<String> filter) {
@@ -19,6 +26,23 @@ public record StoredClusters(JdbcLogStore store, JdbcEarlierTables earlier) {
 			.filter(filter)
 			.filter((name) -> this.store.maintain(false, (statements, sql) -> hasLog(statements, name)));
 		return Stream.concat(current, this.earlier.namesToImport().stream().filter(filter)).sorted().toList();
+	}
+
+	/**
+	 * Returns another readable schema of this PostgreSQL database that contains the
+	 * cluster, in the form of an SQL identifier.
+	 */
+	public Optional<String> otherSchemaWith(String name) {
+		return this.store.maintain(false, (statements, sql) -> {
+			if (sql.schema.isPostgres()) {
+				for (String schema : statements.query(OTHER_SCHEMAS, (row) -> row.getString(1))) {
+					if (statements.finds("SELECT 1 FROM " + schema + ".submarine_log WHERE name = ? LIMIT 1", name)) {
+						return Optional.of(schema);
+					}
+				}
+			}
+			return Optional.empty();
+		});
 	}
 
 	static boolean hasLog(Statements statements, String name) throws SQLException {

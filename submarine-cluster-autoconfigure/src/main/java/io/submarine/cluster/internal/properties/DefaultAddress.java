@@ -86,7 +86,8 @@ public final class DefaultAddress {
 				: APPLICATION_NAME + " is not a valid name for a cluster";
 	}
 
-	private static String clusterName(Environment environment) {
+	/** Returns the name of the cluster that is named after the application. */
+	public static String clusterName(Environment environment) {
 		String application = Binder.get(environment).bind(APPLICATION_NAME, String.class).orElse("");
 		return String.valueOf(application).strip().replaceAll("\\s+", "-");
 	}

@@ -1,25 +1,29 @@
 package io.submarine.cluster.internal.setup;
 
 import java.util.List;
+import java.util.Set;
 
 import io.submarine.cluster.ClusterStartException;
 import io.submarine.cluster.internal.jdbc.RestoreSignal;
 import io.submarine.cluster.internal.jdbc.StoredClusters;
 import io.submarine.cluster.internal.properties.ClusterName;
+import io.submarine.cluster.internal.properties.DefaultAddress;
+import io.submarine.cluster.internal.properties.Deployed;
 import io.submarine.cluster.internal.sqllog.CreationGuard;
 
+import org.springframework.core.env.Environment;
+
 /**
- * Refuses a new cluster during a restore, beside a cluster that is probably the intended
- * one, and beside data on this machine.
+ * Refuses a new cluster during a restore, if the database contains a cluster that is
+ * probably the intended one, and if this machine has data of the application.
  * <p>
  * The name in a cluster's rows records its environment. Only the creation is checked, so
  * that all clusters that already share a database still open.
  *
  * @param rowKey the name in the rows, which consists of the cluster, the name after
  * {@code database:} and an optional environment, separated by slashes
- * @param byDefault whether the name comes from the application instead of the address
  */
-record DatabaseCreationGuard(ClusterName name, String rowKey, boolean byDefault, RestoreSignal restore,
+record DatabaseCreationGuard(ClusterName name, String rowKey, Environment environment, RestoreSignal restore,
 		StoredClusters stored, LocalData local) implements CreationGuard {
 
 	@Override
@@ -59,8 +63,40 @@ record DatabaseCreationGuard(ClusterName name, String rowKey, boolean byDefault,
 	@Override
 	public void checkEmptyCreation() {
 		this.local.checkNewDatabaseCluster();
-		if (this.byDefault) {
+		if (DefaultAddress.databaseName(this.name, this.environment) != null) {
 			requireNoOtherCluster();
+		}
+		if (Deployed.isMarked(this.environment)) {
+			requireNoClusterOfThisApplication();
+			this.stored.otherSchemaWith(this.rowKey).ifPresent(this::refuseSecondSchema);
+		}
+	}
+
+	/** The default schema of the connections may have changed. */
+	private void refuseSecondSchema(String schema) {
+		throw new ClusterStartException(
+				("The schema %s of this database contains the cluster %s, but this instance's connections use another "
+						+ "schema. It would create a second cluster with its own locks, jobs and data.")
+					.formatted(schema, describe(this.rowKey)),
+				("To join that cluster, select its schema, for example with spring.datasource.hikari.schema or a "
+						+ "@ClusterDataSource bean. To move the cluster, download a backup, stop all instances, and set "
+						+ "%s to the file. To create a separate cluster, set %s to another name.")
+					.formatted(this.name.property("restore-from"), this.name.property("environment")));
+	}
+
+	/** The address may be mistyped, or may have been copied from another application. */
+	private void requireNoClusterOfThisApplication() {
+		String[] parts = parts(this.rowKey);
+		String configured = parts[1];
+		parts[1] = DefaultAddress.clusterName(this.environment);
+		String own = String.join("/", parts);
+		if (!own.equals(this.rowKey) && this.stored.names(Set.of(own, this.rowKey)::contains).equals(List.of(own))) {
+			throw new ClusterStartException(
+					("%s is 'database:%s', so this instance would create an empty cluster. However, the database "
+							+ "already contains the cluster %s, which has the name of this application.")
+						.formatted(this.name.addressProperty(), configured, describe(own)),
+					"To join that cluster, set %s to 'database:%s'. To create a separate cluster, set %s to another name."
+						.formatted(this.name.addressProperty(), parts[1], this.name.property("environment")));
 		}
 	}
 
@@ -73,7 +109,9 @@ record DatabaseCreationGuard(ClusterName name, String rowKey, boolean byDefault,
 					("%s is not set, so this instance would create the empty cluster %s. However, the database "
 							+ "already contains the cluster %s, which may hold the data of this application.")
 						.formatted(this.name.addressProperty(), describe(this.rowKey), describe(other)),
-					"To join that cluster, set %s to 'database:%s'. To create a separate cluster, set it to 'database:%s'."
+					("If you have renamed the application, restore spring.application.name, because its tasks, jobs "
+							+ "and sessions belong to the old name. To join that cluster under the new name, set %s to "
+							+ "'database:%s'. To create a separate cluster, set it to 'database:%s'.")
 						.formatted(this.name.addressProperty(), parts(other)[1], parts(this.rowKey)[1]));
 		}
 	}

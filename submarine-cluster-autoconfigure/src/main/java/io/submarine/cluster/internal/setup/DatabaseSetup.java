@@ -101,9 +101,8 @@ public record DatabaseSetup(ClusterName name, String databaseName, Environment e
 		InMemoryClaim claim = closer.add(new InMemoryClaim(Path.of(directory() + ".in-memory")));
 		store.checkUrlWith((url) -> checkEmbedded(url, claim));
 		JdbcEarlierTables earlier = new JdbcEarlierTables(store, rowKey(), this.name.cluster(), Clock.SYSTEM);
-		boolean byDefault = DefaultAddress.databaseName(this.name, this.environment) != null;
 		return withDatabase.apply(new ClusterTables(store, earlier,
-				new DatabaseCreationGuard(this.name, rowKey(), byDefault,
+				new DatabaseCreationGuard(this.name, rowKey(), this.environment,
 						RestoreSignal.protecting(store, rowKey(), Clock.SYSTEM), new StoredClusters(store, earlier),
 						local)));
 	}

@@ -29,7 +29,9 @@ enum DocumentedTime {
 	/** Until writes continue after a quorum has returned. */
 	RETURN_OF_QUORUM(Duration.ofSeconds(4), Duration.ofSeconds(1));
 
-	/** The short form shares the machine with other tests, so processes wait for a core. */
+	/**
+	 * The short form shares the machine with other tests, so processes wait for a core.
+	 */
 	private static final Duration MARGIN_ON_BUSY_MACHINE = Duration.ofSeconds(4);
 
 	private final Duration time;

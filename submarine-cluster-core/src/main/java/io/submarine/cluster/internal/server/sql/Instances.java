@@ -147,8 +147,8 @@ final class Instances {
 	}
 
 	/**
-	 * Returns the limits that each server wants. An unresponsive server still counts, so that a
-	 * pause or a restart after a crash does not leave the decision to the others.
+	 * Returns the limits that each server wants. An unresponsive server still counts, so
+	 * that a pause or a restart after a crash does not leave the decision to the others.
 	 */
 	synchronized List<Limits> wantedLimits() {
 		return this.known.values()

@@ -9,7 +9,8 @@
  * <li>{@code LogFollower} applies the rows of all instances, and {@code LogPoller}
  * decides when it polls.</li>
  * <li>{@code Renewals} keeps the leases alive while the instance is behind the log, and
- * {@code BulkPacing} prevents large writes from delaying the renewals of all instances.</li>
+ * {@code BulkPacing} prevents large writes from delaying the renewals of all
+ * instances.</li>
  * <li>{@code Instances} derives from the rows which instances are running. The oldest one
  * is the <em>housekeeper</em>, which expires leases and entries, sets the limits and runs
  * the {@code Compactor}. Every such step is safe if two instances take it.</li>

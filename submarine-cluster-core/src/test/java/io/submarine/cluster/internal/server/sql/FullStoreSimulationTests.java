@@ -104,10 +104,11 @@ class FullStoreSimulationTests {
 
 		private void checkValues() {
 			LogInstance reader = anyInstance();
-			this.sizes.forEach((key, size) -> assertThat(
-					await(reader.entries.get(key, byte[].class)).map((value) -> value.length).orElse(0))
-				.as("%s with seed %s", key, this.seed)
-				.isEqualTo(size));
+			this.sizes.forEach((key,
+					size) -> assertThat(
+							await(reader.entries.get(key, byte[].class)).map((value) -> value.length).orElse(0))
+						.as("%s with seed %s", key, this.seed)
+						.isEqualTo(size));
 		}
 
 		/** Each writer may not have seen yet that the previous one has made room. */
