@@ -156,7 +156,7 @@ final class CacheEvictions implements BeanPostProcessor, BeanFactoryInitializer<
 				this.names.stream().map(Eviction::ofAll).forEach(this::send);
 			}
 			return (result instanceof Cache cache && call.getMethod().getReturnType() == Cache.class
-					&& this.names.contains(cache.getName())) ? new SharedCache(cache, this) : result;
+					&& this.names.contains(cache.getName())) ? SharedCache.of(cache, this) : result;
 		});
 		return proxy.getProxy();
 	}
@@ -175,12 +175,12 @@ final class CacheEvictions implements BeanPostProcessor, BeanFactoryInitializer<
 	}
 
 	private Cache share(Cache cache) {
-		if (cache instanceof SharedCache || !this.names.contains(cache.getName())) {
+		if (SharedCache.isShared(cache) || !this.names.contains(cache.getName())) {
 			return cache;
 		}
 		this.resolved.computeIfAbsent(cache.getName(), (name) -> Collections.synchronizedMap(new IdentityHashMap<>()))
 			.putIfAbsent(cache.getNativeCache(), cache);
-		return new SharedCache(cache, this);
+		return SharedCache.of(cache, this);
 	}
 
 	@Override

@@ -5,11 +5,13 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.BooleanSupplier;
 import java.util.function.Supplier;
+import java.util.stream.Stream;
 
 import org.jspecify.annotations.Nullable;
 
 import org.springframework.cache.Cache;
 import org.springframework.cache.interceptor.AbstractCacheInvoker;
+import org.springframework.util.ClassUtils;
 
 /**
  * Decorates a local cache so that evicting or updating an entry also evicts that entry on
@@ -27,6 +29,10 @@ final class SharedCache implements Cache {
 
 	private static final StackWalker STACK = StackWalker.getInstance(StackWalker.Option.RETAIN_CLASS_REFERENCE);
 
+	private static final boolean CAFFEINE = Stream
+		.of("org.springframework.cache.caffeine.CaffeineCache", "com.github.benmanes.caffeine.cache.Cache")
+		.allMatch((name) -> ClassUtils.isPresent(name, SharedCache.class.getClassLoader()));
+
 	final Cache local;
 
 	private final CacheEvictions evictions;
@@ -38,6 +44,15 @@ final class SharedCache implements Cache {
 	SharedCache(Cache local, CacheEvictions evictions) {
 		this.local = local;
 		this.evictions = evictions;
+	}
+
+	static Cache of(Cache local, CacheEvictions evictions) {
+		SharedCache shared = new SharedCache(local, evictions);
+		return CAFFEINE ? SharedCaffeineCache.of(shared) : shared;
+	}
+
+	static boolean isShared(Cache cache) {
+		return cache instanceof SharedCache || (CAFFEINE && cache instanceof SharedCaffeineCache);
 	}
 
 	@Override

@@ -42,6 +42,7 @@ import org.springframework.cache.annotation.CachePut;
 import org.springframework.cache.annotation.Cacheable;
 import org.springframework.cache.annotation.CachingConfigurer;
 import org.springframework.cache.annotation.EnableCaching;
+import org.springframework.cache.caffeine.CaffeineCache;
 import org.springframework.cache.caffeine.CaffeineCacheManager;
 import org.springframework.cache.concurrent.ConcurrentMapCache;
 import org.springframework.cache.interceptor.AbstractCacheInvoker;
@@ -512,6 +513,18 @@ class SharedCacheTests {
 		sync(a, b);
 		assertThat(b.keys("prices")).isEmpty();
 		assertThat(a.keys("prices")).containsOnly("tea");
+	}
+
+	@Test
+	void listedCacheCanBeCastToCaffeineCache() {
+		Instance a = start(Prices.class);
+		Instance b = start(Prices.class);
+		a.prices().find("tea", () -> 1);
+		b.prices().find("tea", () -> 1);
+		CaffeineCache cache = (CaffeineCache) a.cache("prices");
+		assertThat(cache.getNativeCache().asMap()).containsOnlyKeys("tea");
+		cache.evict("tea");
+		await().until(() -> b.keys("prices").isEmpty());
 	}
 
 	private record Instance(ConfigurableApplicationContext context) {
