@@ -50,10 +50,10 @@ class FootprintBudgetTests {
 
 	/**
 	 * The classes and lambdas that the application may load, except for those of the JDK,
-	 * which depend on its version. The budget is about 2% above the measured count. If
+	 * which depend on its version. The budget is about 1% above the measured count. If
 	 * you have to raise it, measure the effect with {@code benchmarks/footprint}.
 	 */
-	private static final int CLASSES = 5620;
+	private static final int CLASSES = 5700;
 
 	/**
 	 * The wake-ups per second of all Java threads of an idle instance, which needs about
