@@ -29,18 +29,14 @@ enum DocumentedTime {
 	/** Until writes continue after a quorum has returned. */
 	RETURN_OF_QUORUM(Duration.ofSeconds(4), Duration.ofSeconds(1));
 
-	/**
-	 * The short form shares the machine with other tests, so processes wait for a core.
-	 */
-	private static final Duration MARGIN_ON_BUSY_MACHINE = Duration.ofSeconds(4);
-
 	private final Duration time;
 
 	private final Duration margin;
 
 	DocumentedTime(Duration time, Duration marginOnIdleMachine) {
 		this.time = time;
-		this.margin = FaultForm.choose(MARGIN_ON_BUSY_MACHINE, marginOnIdleMachine);
+		// The short form shares the machine with other tests.
+		this.margin = FaultForm.choose(Duration.ofSeconds(4), marginOnIdleMachine);
 	}
 
 	/** Asserts that two readings of {@link System#nanoTime()} keep this time. */
