@@ -227,7 +227,7 @@ class JobScenarioTests {
 	}
 
 	@Test
-	void jobWithOnlyAnInitialDelayRunsAfterAStartupButNotAfterADeparture() {
+	void jobWithOnlyAnInitialDelayRunsAgainWhenItsInstanceHasLeft() {
 		Registration.Builder once = TaskSimulation.job(JOB, TaskSchedule.newBuilder().setOnce(true).build(), 0)
 			.setNotBeforeMillis(5_000);
 		Instance first = this.sim.start(once);
@@ -237,12 +237,7 @@ class JobScenarioTests {
 		this.sim.advance(10_000);
 		assertThat(this.sim.starts).hasSize(1);
 		first.stop(1_000);
-		this.sim.advance(20_000);
-		assertThat(this.sim.starts).hasSize(1);
-		this.sim.start(once);
-		this.sim.advance(4_900);
-		assertThat(this.sim.starts).hasSize(1);
-		this.sim.advance(20_000);
+		this.sim.advance(1_000);
 		assertThat(this.sim.starts).hasSize(2);
 	}
 

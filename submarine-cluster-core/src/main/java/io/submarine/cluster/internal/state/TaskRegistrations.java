@@ -8,10 +8,8 @@ import io.submarine.cluster.internal.protocol.Deletion;
 import io.submarine.cluster.internal.protocol.Entry;
 import io.submarine.cluster.internal.protocol.Failure.Code;
 import io.submarine.cluster.internal.protocol.Failure.Rule;
-import io.submarine.cluster.internal.protocol.FormatLevel;
 import io.submarine.cluster.internal.protocol.OldJob;
 import io.submarine.cluster.internal.protocol.Recurrence;
-import io.submarine.cluster.internal.protocol.RecurrenceOrBuilder;
 import io.submarine.cluster.internal.protocol.Register;
 import io.submarine.cluster.internal.protocol.RegisterResult;
 import io.submarine.cluster.internal.protocol.Registration;
@@ -51,9 +49,6 @@ final class TaskRegistrations {
 				draft.tasks = draft.tasks.register(added.getKey(), TaskWorkers.ALL, null);
 			}
 			change(draft, added.getKey(), worker, stored(draft, added, worker, stamp));
-			if (added.getStamp() == 0 && FormatLevel.THIRD.appliesAt(draft.formatLevel)) {
-				runAfterStartup(draft, added);
-			}
 		}
 		for (Registration override : register.getOverridesList()) {
 			if (TaskKeys.isJob(override.getKey()) && draft.tasks.tasks().containsKey(override.getKey())) {
@@ -63,20 +58,6 @@ final class TaskRegistrations {
 		}
 		TaskChanges.signal(draft);
 		return RegisterResult.newBuilder().setStamp(stamp).build();
-	}
-
-	/** Makes a job with only an initial delay due, unless a run is already waiting. */
-	private static void runAfterStartup(Draft draft, Registration added) {
-		StoredTask stored = draft.tasks.tasks().get(added.getKey());
-		if (stored != null && hasRunOnce(stored.getRecurrence())) {
-			StoredTask.Builder job = stored.toBuilder();
-			job.getRecurrenceBuilder().setNextMillis(draft.timeMillis + added.getNotBeforeMillis());
-			TaskChanges.save(draft, job);
-		}
-	}
-
-	private static boolean hasRunOnce(RecurrenceOrBuilder recurrence) {
-		return recurrence.getSchedule().hasOnce() && recurrence.getNextMillis() == TaskKeys.NEVER;
 	}
 
 	private static boolean isValid(Registration registration) {
@@ -115,8 +96,7 @@ final class TaskRegistrations {
 		recurrence.setQueue(present ? effective.getQueue() : "")
 			.setNotBeforeMillis(
 					Math.max(first, (effective.getWorker() == TaskWorkers.ALL) ? effective.getNotBeforeMillis() : 0));
-		// Stored logs of the second level must be replayed with its rule.
-		if (!FormatLevel.THIRD.appliesAt(draft.formatLevel) && hasRunOnce(recurrence)
+		if (recurrence.getSchedule().hasOnce() && recurrence.getNextMillis() == TaskKeys.NEVER
 				&& workers.of(handler, recurrence.getLastWorker()) == null) {
 			recurrence.setNextMillis(draft.timeMillis);
 		}
