@@ -50,7 +50,17 @@
 			<artifactId>spring-session-jdbc</artifactId>
 			<scope>test</scope>
 		</dependency>
-		<!-- For the linkage test of the STOMP bridge. -->
+		<!-- For the linkage test of the shared caches and the STOMP bridge. -->
+		<dependency>
+			<groupId>org.springframework</groupId>
+			<artifactId>spring-context-support</artifactId>
+			<scope>test</scope>
+		</dependency>
+		<dependency>
+			<groupId>com.github.ben-manes.caffeine</groupId>
+			<artifactId>caffeine</artifactId>
+			<scope>test</scope>
+		</dependency>
 		<dependency>
 			<groupId>org.springframework</groupId>
 			<artifactId>spring-messaging</artifactId>
