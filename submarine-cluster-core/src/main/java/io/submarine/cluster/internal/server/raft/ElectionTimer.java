@@ -11,6 +11,7 @@ import com.alipay.sofa.jraft.util.timer.DefaultTimer;
 import com.alipay.sofa.jraft.util.timer.Timeout;
 import com.alipay.sofa.jraft.util.timer.Timer;
 import com.alipay.sofa.jraft.util.timer.TimerTask;
+import com.google.errorprone.annotations.concurrent.GuardedBy;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -41,6 +42,9 @@ final class ElectionTimer implements Timer {
 
 	private volatile @Nullable ElectionTimeout last;
 
+	@GuardedBy("this")
+	private boolean stopped;
+
 	/**
 	 * Creates an election timer that delegates to the given timer.
 	 * @param timer the timer that runs the tasks
@@ -65,9 +69,13 @@ final class ElectionTimer implements Timer {
 
 	/**
 	 * Forces the election timeout to expire after the given delay, unless a message from
-	 * a leader resets the timeout in the meantime.
+	 * a leader resets the timeout in the meantime. Does nothing after {@link #stop},
+	 * because other threads can detect a failed leader while the node shuts down.
 	 */
-	void expireAfter(long nanos) {
+	synchronized void expireAfter(long nanos) {
+		if (this.stopped) {
+			return;
+		}
 		long start = this.startNanos.getAsLong();
 		this.timer.newTimeout((timeout) -> {
 			ElectionTimeout present = this.last;
@@ -79,6 +87,9 @@ final class ElectionTimer implements Timer {
 
 	@Override
 	public Set<Timeout> stop() {
+		synchronized (this) {
+			this.stopped = true;
+		}
 		return this.timer.stop();
 	}
 

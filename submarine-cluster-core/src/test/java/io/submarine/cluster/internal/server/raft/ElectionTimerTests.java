@@ -163,6 +163,14 @@ class ElectionTimerTests {
 	}
 
 	@Test
+	void earlyElectionIsNotScheduledAfterTheNodeHasStoppedItsTimer() {
+		begin().cancel();
+		this.election.stop();
+		this.election.expireAfter(TimeUnit.MILLISECONDS.toNanos(50));
+		assertThat(this.timer.waiting()).isZero();
+	}
+
+	@Test
 	void factoryCreatesTheCustomElectionTimerOnlyWhileANodeOfThisLibraryStarts() {
 		ElectionTimer.Factory timers = new ElectionTimer.Factory();
 		List<Timer> made = new ArrayList<>();
