@@ -16,6 +16,8 @@ import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
 import io.micrometer.core.instrument.MeterRegistry;
+import io.micrometer.core.instrument.Tags;
+import io.micrometer.core.instrument.binder.MeterBinder;
 import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
 import io.submarine.cluster.Cluster;
 import io.submarine.cluster.ClusterMember;
@@ -35,6 +37,7 @@ import org.junit.jupiter.api.extension.RegisterExtension;
 
 import org.springframework.boot.cache.autoconfigure.CacheAutoConfiguration;
 import org.springframework.boot.cache.autoconfigure.metrics.CacheMetricsAutoConfiguration;
+import org.springframework.boot.cache.metrics.CacheMeterBinderProvider;
 import org.springframework.cache.Cache;
 import org.springframework.cache.CacheManager;
 import org.springframework.cache.annotation.CacheEvict;
@@ -144,6 +147,15 @@ class SharedCacheTests {
 		b.prices().find("tea", () -> 1);
 		a.context().getBean(CacheManager.class).resetCaches();
 		await().until(() -> b.keys("prices").isEmpty());
+	}
+
+	@Test
+	void cacheOfAnotherProviderKeepsItsMetrics() {
+		Instance a = start(OtherProvider.class, "spring.cache.type=simple");
+		MeterRegistry meters = a.context().getBean(MeterRegistry.class);
+		a.cache("marks").put("tea", 1);
+		assertThat(a.cache("marks")).isInstanceOf(SharedCache.class);
+		assertThat(meters.get("entries").tags("cache", "marks").gauge().value()).isOne();
 	}
 
 	@Test
@@ -569,6 +581,25 @@ class SharedCacheTests {
 
 		@CacheEvict("prices")
 		public void remove(Object key) {
+		}
+
+	}
+
+	static class OtherProvider extends Prices {
+
+		@Bean
+		static MapMeters mapMeters() {
+			return new MapMeters();
+		}
+
+	}
+
+	static class MapMeters implements CacheMeterBinderProvider<ConcurrentMapCache> {
+
+		@Override
+		public MeterBinder getMeterBinder(ConcurrentMapCache cache, Iterable<io.micrometer.core.instrument.Tag> tags) {
+			return (meters) -> meters.gaugeMapSize("entries", Tags.concat(tags, "cache", cache.getName()),
+					cache.getNativeCache());
 		}
 
 	}
