@@ -2,17 +2,21 @@ package io.submarine.cluster.simulation;
 
 import java.io.IOException;
 import java.io.UncheckedIOException;
+import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
 import java.util.random.RandomGenerator;
 
+import com.google.protobuf.ByteString;
 import io.submarine.cluster.internal.protocol.Command;
 import io.submarine.cluster.internal.protocol.CommandBatch;
 import io.submarine.cluster.internal.protocol.FormatLevel;
 import io.submarine.cluster.internal.protocol.Query;
 import io.submarine.cluster.internal.protocol.StoredTask;
 import io.submarine.cluster.internal.protocol.TaskClaim;
+import io.submarine.cluster.internal.protocol.TaskKey;
 import io.submarine.cluster.internal.protocol.TaskPolicy;
 import io.submarine.cluster.internal.protocol.TaskQuery;
 import io.submarine.cluster.internal.protocol.TaskReply;
@@ -39,7 +43,12 @@ final class TaskInvariants {
 
 	private final Set<String> begun = new HashSet<>();
 
+	/** The data with which the run of each token has started. */
+	private final Map<Long, ByteString> startedData = new HashMap<>();
+
 	private long highestToken;
+
+	private @Nullable ClusterState previous;
 
 	private @Nullable ClusterState copy;
 
@@ -60,13 +69,31 @@ final class TaskInvariants {
 
 	void committed(CommandBatch batch, Applied applied) {
 		followWithSnapshot(batch, applied);
+		ClusterState earlier = this.previous;
+		this.previous = applied.state();
 		if (batch.getCommandsList().stream().noneMatch(Command::hasWork)) {
 			return;
 		}
 		long before = this.highestToken;
 		checkClaims(tasks(applied.state(), ""), 0, before);
+		boolean edited = batch.getCommandsList().stream().anyMatch(Command::hasTaskEdit);
 		for (TaskType type : query(applied.state(), TaskQuery.newBuilder().setTypes(true)).getTypesList()) {
-			checkClaims(tasks(applied.state(), type.getType()), type.getRunning(), before);
+			List<TaskView> tasks = tasks(applied.state(), type.getType());
+			checkClaims(tasks, type.getRunning(), before);
+			if (earlier != null && !edited) {
+				checkReplacements(tasks(earlier, type.getType()), tasks);
+			}
+		}
+	}
+
+	/** A task that has replaced a running task must outlast that run. */
+	private void checkReplacements(List<TaskView> before, List<TaskView> after) {
+		List<TaskKey> remaining = after.stream().map((view) -> view.getTask().getKey()).toList();
+		for (TaskView view : before) {
+			StoredTask task = view.getTask();
+			ByteString running = this.startedData.getOrDefault(task.getClaim().getToken(), task.getData());
+			History.require(running.equals(task.getData()) || task.getCanceled() || remaining.contains(task.getKey()),
+					"the result of a replaced task deletes its successor", task);
 		}
 	}
 
@@ -117,11 +144,13 @@ final class TaskInvariants {
 
 	void forgetStarts() {
 		this.begun.clear();
+		this.startedData.clear();
 	}
 
 	void started(Run run) {
 		StoredTask task = run.task();
 		History.require(this.begun.add("token " + run.lock().token()), "a claim starts twice", task);
+		this.startedData.put(task.getClaim().getToken(), task.getData());
 		if (task.getRecurrence().getSchedule().hasCron() && !task.getRuns(0).getManual()) {
 			History.require(this.begun.add(task.getSequence() + " " + run.planned() + " " + run.attempt()),
 					"a scheduled time starts twice", task);
