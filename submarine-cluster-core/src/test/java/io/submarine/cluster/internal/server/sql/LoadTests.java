@@ -1,11 +1,13 @@
 package io.submarine.cluster.internal.server.sql;
 
 import java.time.Duration;
+import java.util.List;
 import java.util.concurrent.CompletableFuture;
 
 import org.junit.jupiter.api.Test;
 
 import io.submarine.cluster.ClusterStatus;
+import io.submarine.cluster.internal.client.lease.LeaseCommands;
 import io.submarine.cluster.internal.lock.LockRequest;
 import io.submarine.cluster.internal.sqllog.InMemoryDatabase;
 import io.submarine.cluster.internal.sqllog.LogStore;
@@ -67,6 +69,27 @@ class LoadTests extends LogTestSupport {
 		});
 	}
 
+	/** A lock would hide a wrong confirmation, because its first lapse is final. */
+	@Test
+	void instanceThatIsBehindDoesNotConfirmALeaseThatExpiredDuringItsPause() {
+		long lease = await(
+				this.loaded.client.write("grant", LeaseCommands.grant(Duration.ofSeconds(9)), LogInstance.TIMEOUT))
+			.getLease()
+			.getId();
+		// The renewals of this lock cause the append that falls behind.
+		acquire(this.loaded);
+		whileBehind(() -> {
+			assertThat(await(renew(lease))).containsExactly(9_000L);
+			this.loaded.scheduler.pause(Duration.ofSeconds(12));
+			advance(13);
+			assertThat(state(this.other).leaseTtlMillis(lease)).isZero();
+			CompletableFuture<List<Long>> renewal = renew(lease);
+			advance(3);
+			assertThat(renewal).isNotDone();
+		});
+		assertThat(await(renew(lease))).containsExactly(0L);
+	}
+
 	@Test
 	void instanceThatIsBehindDoesNotTrustALeaseThatARestoreHasRemoved() {
 		InMemoryDatabase.Tables backup = this.database.backup();
@@ -115,6 +138,10 @@ class LoadTests extends LogTestSupport {
 			return null;
 		}, Runnable::run));
 		await(done);
+	}
+
+	private CompletableFuture<List<Long>> renew(long lease) {
+		return this.loaded.client.keepAlive(List.of(lease), LogInstance.TIMEOUT);
 	}
 
 	private void assertHeldFor(int seconds, LockRequest request) {
