@@ -14,7 +14,7 @@ import io.submarine.cluster.benchmark.Message;
 import io.submarine.cluster.benchmark.client.LatencyHistogram;
 import io.submarine.cluster.testing.FreePorts;
 
-/** The processes of one system in the benchmark of tasks. */
+/** The processes of one system in the benchmarks of tasks and of transactions. */
 final class TaskCluster implements AutoCloseable {
 
 	private static final String MAIN = "io.submarine.cluster.benchmark.tasks.TaskProcess";
@@ -26,15 +26,15 @@ final class TaskCluster implements AutoCloseable {
 	private final List<Child> workers = new ArrayList<>();
 
 	/**
-	 * Starts two workers. A server list gets a third server without handlers, so that it
+	 * Starts two or three workers. A server list always has three servers, so that it
 	 * survives a crash.
 	 */
-	void start(String system, String url, Path folder) throws IOException {
+	void start(String system, String url, Path folder, int count, List<String> jvmOptions) throws IOException {
 		boolean serverList = system.equals("server-list");
 		List<String> servers = FreePorts.next(3).stream().map((port) -> "127.0.0.1:" + port).toList();
-		for (int i = 0; i < (serverList ? 3 : 2); i++) {
+		for (int i = 0; i < (serverList ? 3 : count); i++) {
 			String name = system + "-" + i;
-			List<String> arguments = new ArrayList<>(List.of(system, url, "--benchmark.worker=" + (i < 2),
+			List<String> arguments = new ArrayList<>(List.of(system, url, "--benchmark.worker=" + (i < count),
 					"--submarine.cluster.data-dir=" + folder.resolve(name + "-${benchmark.context}"),
 					"--submarine.server.addr=" + (serverList ? String.join(",", servers) : "database:benchmark")));
 			if (serverList) {
@@ -43,11 +43,11 @@ final class TaskCluster implements AutoCloseable {
 						List.of("--submarine.cluster.security.mode=none", "--submarine.cluster.self=" + servers.get(i),
 								"--submarine.cluster.await-quorum=" + ((i < 2) ? "0s" : "50s")));
 			}
-			this.processes.add(
-					Child.start(new SystemUnderTest(system, Path.of("benchmarks/tasks-compared"), MAIN, MAIN, List.of())
-						.command(MAIN, arguments), folder.resolve(name + ".log")));
+			this.processes.add(Child
+				.start(new SystemUnderTest(system, Path.of("benchmarks/tasks-compared"), MAIN, MAIN, jvmOptions)
+					.command(MAIN, arguments), folder.resolve(name + ".log")));
 		}
-		this.workers.addAll(this.processes.subList(0, 2));
+		this.workers.addAll(this.processes.subList(0, count));
 	}
 
 	Message ask(int worker, Message request) {
@@ -85,18 +85,31 @@ final class TaskCluster implements AutoCloseable {
 		await(Duration.ofSeconds(90), () -> progress("ended").sum() >= count);
 		BitSet ids = new BitSet();
 		LatencyHistogram delays = new LatencyHistogram();
-		for (Child worker : this.workers) {
-			StringTokenizer runs = new StringTokenizer(worker.ask(Message.of("report"), LIMIT).text("runs"), " _");
-			while (runs.hasMoreTokens()) {
-				ids.set(Integer.parseInt(runs.nextToken()));
-				delays.record(1_000 * Long.parseLong(runs.nextToken()));
-			}
+		for (Run run : takeRuns()) {
+			ids.set(run.id());
+			delays.record(1_000 * run.delayMicros());
 		}
 		if (ids.nextClearBit(0) != count || delays.count() != count) {
 			throw new IllegalStateException("Each of %s tasks should have run once, but %s tasks had %s runs"
 				.formatted(count, ids.cardinality(), delays.count()));
 		}
 		return delays;
+	}
+
+	/** Returns the runs that have ended since the previous call. */
+	List<Run> takeRuns() {
+		List<Run> runs = new ArrayList<>();
+		for (Child worker : this.workers) {
+			StringTokenizer numbers = new StringTokenizer(worker.ask(Message.of("report"), LIMIT).text("runs"), " _");
+			while (numbers.hasMoreTokens()) {
+				runs.add(new Run(Integer.parseInt(numbers.nextToken()), Long.parseLong(numbers.nextToken())));
+			}
+		}
+		return runs;
+	}
+
+	List<ProcessHandle> handles() {
+		return this.processes.stream().map((process) -> ProcessHandle.of(process.pid()).orElseThrow()).toList();
 	}
 
 	/** Returns the seconds from the given system time to the end of the last run. */
@@ -107,6 +120,10 @@ final class TaskCluster implements AutoCloseable {
 	@Override
 	public void close() {
 		this.processes.forEach(Child::close);
+	}
+
+	/** One run of a task, with the time from its enqueuing to its start. */
+	record Run(int id, long delayMicros) {
 	}
 
 }

@@ -90,7 +90,7 @@ public final class Tasks {
 		}
 		try (TaskCluster cluster = new TaskCluster()) {
 			System.err.println("starting " + system);
-			cluster.start(system, url, this.folder);
+			cluster.start(system, url, this.folder, 2, List.of());
 			TaskScenarios running = new TaskScenarios(cluster, url, this.sizes);
 			for (String name : names) {
 				String result = running.measure(name);

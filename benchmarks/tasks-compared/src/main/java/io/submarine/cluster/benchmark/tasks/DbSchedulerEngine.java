@@ -21,6 +21,10 @@ import com.github.kagkarlsson.scheduler.task.helper.RecurringTask;
 import com.github.kagkarlsson.scheduler.task.helper.Tasks;
 import com.github.kagkarlsson.scheduler.task.schedule.Schedules;
 
+import org.springframework.jdbc.datasource.TransactionAwareDataSourceProxy;
+import org.springframework.jdbc.support.JdbcTransactionManager;
+import org.springframework.transaction.PlatformTransactionManager;
+
 /** db-scheduler, with the polling strategy that it recommends for a high throughput. */
 public final class DbSchedulerEngine implements Engine {
 
@@ -42,7 +46,8 @@ public final class DbSchedulerEngine implements Engine {
 	private Scheduler scheduler;
 
 	DbSchedulerEngine(DataSource dataSource) {
-		this.dataSource = dataSource;
+		// Its Spring Boot starter uses the same proxy to join the caller's transaction.
+		this.dataSource = (Callers.MAX > 0) ? new TransactionAwareDataSourceProxy(dataSource) : dataSource;
 		this.scheduler = builder().build();
 		this.scheduler.start();
 	}
@@ -88,6 +93,11 @@ public final class DbSchedulerEngine implements Engine {
 				.execute((instance, context) -> Recorder.current().runJob(id)))
 			.toList();
 		restart(builder().threads(JOB_THREADS).startTasks(jobs));
+	}
+
+	@Override
+	public PlatformTransactionManager transactionManager() {
+		return new JdbcTransactionManager(this.dataSource);
 	}
 
 	@Override

@@ -2,6 +2,8 @@ package io.submarine.cluster.benchmark.tasks;
 
 import java.util.List;
 
+import org.springframework.transaction.PlatformTransactionManager;
+
 /** One instance of a system that runs tasks. */
 interface Engine {
 
@@ -18,6 +20,11 @@ interface Engine {
 
 	/** Registers the given number of jobs with the same cron expression in UTC. */
 	void scheduleJobs(int count, String cron);
+
+	/** Returns the manager of the transactions in which {@link #enqueue} takes part. */
+	default PlatformTransactionManager transactionManager() {
+		throw new UnsupportedOperationException("This system does not enqueue in the caller's transaction");
+	}
 
 	/** Shortens the time to detect a crash, if the system's default is minutes. */
 	default void expectCrash() {

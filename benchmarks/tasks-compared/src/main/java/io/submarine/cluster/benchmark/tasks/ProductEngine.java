@@ -21,12 +21,15 @@ import org.springframework.boot.Banner;
 import org.springframework.boot.WebApplicationType;
 import org.springframework.boot.autoconfigure.EnableAutoConfiguration;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnBooleanProperty;
+import org.springframework.boot.autoconfigure.condition.ConditionalOnExpression;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnProperty;
 import org.springframework.boot.builder.SpringApplicationBuilder;
 import org.springframework.context.ConfigurableApplicationContext;
 import org.springframework.context.annotation.Bean;
 import org.springframework.context.annotation.Configuration;
 import org.springframework.core.env.Environment;
+import org.springframework.jdbc.support.JdbcTransactionManager;
+import org.springframework.transaction.PlatformTransactionManager;
 
 /** This library in a Spring Boot application, in either mode. */
 final class ProductEngine implements Engine {
@@ -39,9 +42,12 @@ final class ProductEngine implements Engine {
 
 	private final String[] arguments;
 
+	private final ClusterTasks tasks;
+
 	ProductEngine(String[] arguments) {
 		this.arguments = arguments;
 		resize(1);
+		this.tasks = bean(ClusterTasks.class);
 	}
 
 	/** Starts or stops instances until this process has the given number. */
@@ -61,7 +67,7 @@ final class ProductEngine implements Engine {
 
 	@Override
 	public void enqueue(String data) {
-		bean(ClusterTasks.class).enqueue(Task.of(TYPE, data));
+		this.tasks.enqueue(Task.of(TYPE, data));
 	}
 
 	@Override
@@ -93,6 +99,11 @@ final class ProductEngine implements Engine {
 		}
 	}
 
+	@Override
+	public PlatformTransactionManager transactionManager() {
+		return bean(PlatformTransactionManager.class);
+	}
+
 	private <T> T bean(Class<T> type) {
 		return this.contexts.get(0).getBean(type);
 	}
@@ -102,9 +113,15 @@ final class ProductEngine implements Engine {
 	static class Application {
 
 		@Bean
-		@ConditionalOnProperty(name = "submarine.server.addr", havingValue = "database:benchmark")
+		@ConditionalOnExpression("'${submarine.server.addr}' == 'database:benchmark' or ${benchmark.callers:0} > 0")
 		DataSource dataSource(Environment environment) {
 			return TaskProcess.pool(environment.getRequiredProperty("benchmark.url"));
+		}
+
+		@Bean
+		@ConditionalOnProperty("benchmark.callers")
+		JdbcTransactionManager transactionManager(DataSource dataSource) {
+			return new JdbcTransactionManager(dataSource);
 		}
 
 		@Bean

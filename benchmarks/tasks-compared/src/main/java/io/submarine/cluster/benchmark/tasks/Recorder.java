@@ -3,11 +3,11 @@ package io.submarine.cluster.benchmark.tasks;
 import java.time.Instant;
 import java.time.temporal.ChronoUnit;
 import java.util.Queue;
+import java.util.StringJoiner;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicLong;
-import java.util.stream.Collectors;
 
 import io.submarine.cluster.benchmark.Message;
 
@@ -40,10 +40,14 @@ final class Recorder {
 
 	/** Returns the data of a task that is enqueued now. */
 	static String data(int id) {
-		return id + ":" + now();
+		return data(id, now());
 	}
 
-	private static long now() {
+	static String data(int id, long enqueued) {
+		return id + ":" + enqueued;
+	}
+
+	static long now() {
 		return ChronoUnit.MICROS.between(Instant.EPOCH, Instant.now());
 	}
 
@@ -81,11 +85,18 @@ final class Recorder {
 			.with("last", this.lastEnd.get());
 	}
 
-	/** Lists the ID of each run, and the time from its enqueuing to its start. */
+	/**
+	 * Lists the ID of each run, and the time from its enqueuing to its start. The listed
+	 * runs no longer count as ended, so a run that comes later is part of the next
+	 * report.
+	 */
 	Message report() {
-		return Message.of("done")
-			.with("runs",
-					this.runs.stream().map((run) -> run.id() + "_" + run.delay()).collect(Collectors.joining(" ")));
+		StringJoiner report = new StringJoiner(" ");
+		for (Run run = this.runs.poll(); run != null; run = this.runs.poll()) {
+			this.ended.decrementAndGet();
+			report.add(run.id() + "_" + run.delay());
+		}
+		return Message.of("done").with("runs", report);
 	}
 
 	private record Run(int id, long delay) {

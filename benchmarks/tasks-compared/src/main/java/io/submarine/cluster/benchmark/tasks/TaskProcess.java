@@ -32,6 +32,7 @@ public final class TaskProcess {
 		Engine engine = switch (arguments[0]) {
 			case "db-scheduler" -> new DbSchedulerEngine(pool(arguments[1]));
 			case "jobrunr" -> new JobRunrEngine(pool(arguments[1]));
+			case "insert" -> new InsertEngine(pool(arguments[1]));
 			default -> new ProductEngine(arguments);
 		};
 		Map<String, Command> commands = new HashMap<>();
@@ -44,6 +45,12 @@ public final class TaskProcess {
 		commands.put("trickle", (request) -> trickle(engine, request));
 		commands.put("jobs", action((request) -> engine.scheduleJobs(count(request), request.text("cron"))));
 		commands.put("expect-crash", action((request) -> engine.expectCrash()));
+		if (Callers.MAX > 0) {
+			Callers callers = new Callers(engine);
+			commands.put("roll-back", action((request) -> callers.rollBack()));
+			commands.put("begin-transactions", action(callers::begin));
+			commands.put("await-transactions", (request) -> DONE.with("commits", callers.await()));
+		}
 		if (engine instanceof ProductEngine product) {
 			commands.put("instances", action((request) -> product.resize(count(request))));
 			commands.put("store", action((request) -> product.storeWaitingTasks(count(request))));
@@ -60,7 +67,7 @@ public final class TaskProcess {
 		HikariDataSource pool = new HikariDataSource();
 		pool.setJdbcUrl(url);
 		pool.setMinimumIdle(0);
-		pool.setMaximumPoolSize(Engine.THREADS + 5);
+		pool.setMaximumPoolSize(Engine.THREADS + Callers.MAX + 5);
 		return pool;
 	}
 
