@@ -24,8 +24,8 @@ public interface Rows {
 	/**
 	 * Returns the rows that have one of the given keys, from one snapshot of the table.
 	 * The result has no order, and can contain a row twice.
-	 * @param tasks the keys in the column {@code task}, which may be empty
-	 * @param groups the keys in the column {@code task_group}, which may be empty
+	 * @param tasks the keys in the task column, which may be empty
+	 * @param groups the keys in the group column, which may be empty
 	 * @param after the exclusive lower bound of {@code seq}
 	 * @param last the inclusive upper bound of {@code seq}
 	 * @param limit the number of rows for each of the two columns. These are the first
