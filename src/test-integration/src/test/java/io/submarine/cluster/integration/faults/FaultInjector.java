@@ -272,8 +272,8 @@ final class FaultInjector {
 	}
 
 	private Instance start() throws IOException {
-		Instance instance = this.deployment.start(this.database.applicationUrl(),
-				List.of("job=true", "fenced-tasks=true", "submarine.cluster.heartbeat-timeout=" + LEASE));
+		Instance instance = this.deployment.start(this.database.applicationUrl(), List.of("job=true",
+				"fenced-tasks=true", "purchases=true", "submarine.cluster.heartbeat-timeout=" + LEASE));
 		instance.database().set(DISTANCE);
 		log("Starting " + instance);
 		this.instances.add(instance);

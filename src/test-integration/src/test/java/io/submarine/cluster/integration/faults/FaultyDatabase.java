@@ -2,6 +2,7 @@ package io.submarine.cluster.integration.faults;
 
 import java.sql.Connection;
 import java.sql.DriverManager;
+import java.sql.ResultSet;
 import java.sql.SQLException;
 import java.sql.Statement;
 import java.util.ArrayList;
@@ -62,6 +63,19 @@ abstract class FaultyDatabase implements AutoCloseable {
 			for (String sql : statements) {
 				statement.execute(sql);
 			}
+		}
+	}
+
+	/** Returns the first column of a query's result. */
+	final List<Long> numbers(String query) throws SQLException {
+		try (Connection connection = connect();
+				Statement statement = connection.createStatement();
+				ResultSet rows = statement.executeQuery(query)) {
+			List<Long> numbers = new ArrayList<>();
+			while (rows.next()) {
+				numbers.add(rows.getLong(1));
+			}
+			return numbers;
 		}
 	}
 

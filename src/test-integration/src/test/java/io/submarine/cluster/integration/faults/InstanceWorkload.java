@@ -29,10 +29,10 @@ import static io.submarine.cluster.integration.processes.DatabaseInstanceMain.NO
 import static org.assertj.core.api.Assertions.assertThat;
 
 /**
- * Sends three kinds of load through every instance. Reads and writes of a few shared keys
+ * Sends four kinds of load through every instance. Reads and writes of a few shared keys
  * go to the history checker. Writes of unique keys show exactly which writes were lost.
- * Finally, all instances compete for the same locks, and constantly report which locks
- * they hold.
+ * All instances compete for the same locks, and constantly report which locks they hold.
+ * Finally, a {@link PurchaseWorkload} runs database transactions.
  */
 final class InstanceWorkload {
 
@@ -46,6 +46,11 @@ final class InstanceWorkload {
 	private static final int RETAINED_WRITES = 2_000;
 
 	private static final int DELETIONS_PER_CALL = 50;
+
+	/** A lookup is to follow its commit before the relay has finished. */
+	private static final long LOOKUP_PAUSE = Duration.ofMillis(2).toNanos();
+
+	private final PurchaseWorkload purchases;
 
 	private final AtomicLong numbers = new AtomicLong();
 
@@ -79,6 +84,10 @@ final class InstanceWorkload {
 
 	private volatile boolean stopped;
 
+	InstanceWorkload(PurchaseWorkload purchases) {
+		this.purchases = purchases;
+	}
+
 	/** Suspends or resumes the reads, and waits for those that are in flight. */
 	void setReading(boolean reading) {
 		this.recording.writeLock().lock();
@@ -95,6 +104,22 @@ final class InstanceWorkload {
 		repeat(instance, UNIQUE_PAUSE, () -> writeUniqueKey(instance));
 		repeat(instance, PAUSE, () -> useSharedKey(instance));
 		repeat(instance, PAUSE, () -> observeLocks(instance));
+		// Two threads make the transactions of one instance overlap.
+		repeat(instance, PurchaseWorkload.PAUSE.toNanos(), () -> this.purchases.change(instance));
+		repeat(instance, PurchaseWorkload.PAUSE.toNanos(), () -> this.purchases.change(instance));
+		repeat(instance, LOOKUP_PAUSE, () -> lookUpReminder(instance));
+	}
+
+	private void lookUpReminder(Instance instance) {
+		this.recording.readLock().lock();
+		try {
+			if (this.reading) {
+				this.purchases.lookUp(instance);
+			}
+		}
+		finally {
+			this.recording.readLock().unlock();
+		}
 	}
 
 	/** Makes an instance acquire a lock, for which all other instances then wait. */

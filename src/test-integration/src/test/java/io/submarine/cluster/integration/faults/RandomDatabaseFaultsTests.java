@@ -15,6 +15,7 @@ import io.submarine.cluster.integration.processes.DatabaseDeployment;
 import io.submarine.cluster.integration.processes.DatabaseDeployment.Instance;
 import io.submarine.cluster.integration.processes.FencedTasks;
 import io.submarine.cluster.integration.processes.LongFormOnly;
+import io.submarine.cluster.integration.processes.Purchases;
 import io.submarine.cluster.testing.MySqlServer;
 import io.submarine.cluster.testing.PatroniCluster;
 import io.submarine.cluster.testing.PostgresServer;
@@ -40,7 +41,8 @@ import static org.junit.jupiter.api.Assumptions.assumeTrue;
  * acknowledged write. {@link InstanceWorkload} constantly checks that no lock has two
  * holders and that fencing tokens increase. After each {@link FaultRound}, this class
  * checks the history, the acknowledged writes, a watch on each instance, the runs of a
- * job and the {@link FencedTasks}.
+ * job and the {@link FencedTasks}. The tasks and events of the {@link PurchaseWorkload}
+ * are checked after each round of the long form, and at the end of the short form.
  * <p>
  * The database is distant, so each round trip and, except with Patroni, each flush is
  * delayed. On loopback, most races would be too short to occur.
@@ -62,7 +64,9 @@ class RandomDatabaseFaultsTests {
 	@RegisterExtension
 	final DatabaseDeployment deployment = new DatabaseDeployment();
 
-	private final InstanceWorkload load = new InstanceWorkload();
+	private final PurchaseWorkload purchases = new PurchaseWorkload();
+
+	private final InstanceWorkload load = new InstanceWorkload(this.purchases);
 
 	private final long seed = Long.getLong("faults.seed",
 			FaultForm.choose(SHORT_FORM_SEED, System.currentTimeMillis()));
@@ -114,14 +118,16 @@ class RandomDatabaseFaultsTests {
 		}
 	}
 
-	private void run(FaultyDatabase database, List<Fault> faults, String defaultDuration) throws IOException {
+	private void run(FaultyDatabase database, List<Fault> faults, String defaultDuration) throws Exception {
 		Duration duration = DurationStyle.detectAndParse(System.getProperty("faults.duration", defaultDuration),
 				ChronoUnit.SECONDS);
 		log("Running with -Dfaults.seed=%s -Dfaults.replicas=%s -Dfaults.duration=%ss".formatted(this.seed,
 				this.replicas, duration.toSeconds()));
+		database.execute(Purchases.CREATE_TABLE, "GRANT ALL ON purchase TO app");
 		FaultInjector injector = new FaultInjector(this.deployment, database, this.load, this.replicas);
 		this.load.addBriefLock();
 		injector.startCluster();
+		this.purchases.start(injector.instances().getFirst());
 		int number = Integer.getInteger("faults.first-round", 1);
 		Iterator<FaultRound> rounds = FaultRound.sequence(faults, new Random(this.seed)).skip(number - 1L).iterator();
 		long afterEssential = number + faults.stream().filter((fault) -> fault.has(Trait.ESSENTIAL)).count();
@@ -130,6 +136,9 @@ class RandomDatabaseFaultsTests {
 			FaultRound round = rounds.next();
 			try {
 				runRound(injector, round);
+				if (FaultForm.choose(number + 1 >= afterEssential, true)) {
+					this.purchases.check(this.deployment, database, injector.instances().getFirst());
+				}
 			}
 			catch (Exception | AssertionError ex) {
 				throw new AssertionError("Round %s %s failed with -Dfaults.seed=%s -Dfaults.replicas=%s: %s"

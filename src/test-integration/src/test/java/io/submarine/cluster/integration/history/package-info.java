@@ -4,6 +4,8 @@
  * {@link io.submarine.cluster.integration.history.HistoryRecorder}.
  * {@link io.submarine.cluster.integration.history.HistoryChecker} then reports each
  * result that a linearizable store could not have returned.
+ * {@link io.submarine.cluster.integration.history.PurchaseHistory} checks the tasks and
+ * events of database transactions.
  */
 @NullMarked
 package io.submarine.cluster.integration.history;

@@ -27,8 +27,8 @@ import org.junit.jupiter.api.extension.ExtensionContext;
 import static org.assertj.core.api.Assertions.assertThat;
 
 /**
- * Runs processes of {@link DatabaseInstanceMain} in database mode. Each instance reaches
- * the database through a separate {@link TcpProxy}.
+ * Runs processes of {@link DatabaseInstanceMain}, by default in database mode. Each
+ * instance reaches the database through a separate {@link TcpProxy}.
  */
 public final class DatabaseDeployment implements BeforeEachCallback, AfterEachCallback {
 
@@ -40,20 +40,34 @@ public final class DatabaseDeployment implements BeforeEachCallback, AfterEachCa
 
 	@Override
 	public void beforeEach(ExtensionContext context) {
-		this.folder = TestFolder.create(context);
+		open(TestFolder.create(context));
+	}
+
+	/** Prepares a deployment that several tests share, and that is no extension. */
+	public void open(TestFolder folder) {
+		this.folder = folder;
 	}
 
 	@Override
 	public void afterEach(ExtensionContext context) throws IOException {
+		close(context.getExecutionException().isPresent());
+	}
+
+	public void close(boolean keepLogs) throws IOException {
 		for (Instance instance : this.instances) {
 			instance.remove();
 		}
-		this.folder.close(context.getExecutionException().isPresent());
+		this.folder.close(keepLogs);
 	}
 
 	/** Starts an instance, and does not wait for it. */
 	public Instance start(String url, List<String> properties) throws IOException {
-		Instance instance = new Instance("instance-" + (this.instances.size() + 1), url, properties);
+		return start("database:shop", url, properties);
+	}
+
+	/** Starts an instance with the given {@code submarine.server.addr}. */
+	public Instance start(String address, String url, List<String> properties) throws IOException {
+		Instance instance = new Instance("instance-" + (this.instances.size() + 1), address, url, properties);
 		this.instances.add(instance);
 		return instance;
 	}
@@ -104,7 +118,7 @@ public final class DatabaseDeployment implements BeforeEachCallback, AfterEachCa
 		return this.folder.path().resolve(name);
 	}
 
-	/** One instance, which stores nothing on its disk. */
+	/** One instance, which stores nothing on its disk in database mode. */
 	public final class Instance {
 
 		private final Queue<Socket> idleConnections = new ConcurrentLinkedQueue<>();
@@ -121,13 +135,13 @@ public final class DatabaseDeployment implements BeforeEachCallback, AfterEachCa
 
 		private volatile boolean removed;
 
-		private Instance(String name, String url, List<String> properties) throws IOException {
+		private Instance(String name, String address, String url, List<String> properties) throws IOException {
 			this.name = name;
 			this.database = new TcpProxy(uri(url).getPort());
 			this.command = Jvm.withDatabase(Jvm.quickCommand(DatabaseInstanceMain.class));
 			this.command
 				.addAll(List.of("--logging.pattern.console=%d{yyyy-MM-dd'T'HH:mm:ss.SSSXXX} %p [%t] %logger : %m%n",
-						"--submarine.server.addr=database:shop", "--commands=127.0.0.1:" + this.commandPort,
+						"--submarine.server.addr=" + address, "--commands=127.0.0.1:" + this.commandPort,
 						"--spring.datasource.url=" + this.database.inFrontOf(url)));
 			properties.forEach((property) -> this.command.add("--" + property));
 			this.process = launch();

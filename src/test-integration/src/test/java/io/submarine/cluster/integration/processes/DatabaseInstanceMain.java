@@ -57,7 +57,7 @@ import org.springframework.scheduling.annotation.Scheduled;
  */
 @Configuration(proxyBeanMethods = false)
 @ImportAutoConfiguration({ ClusterAutoConfiguration.class, SslAutoConfiguration.class })
-@Import({ OrderJob.Beans.class, FencedTasks.class })
+@Import({ OrderJob.Beans.class, FencedTasks.class, Purchases.Beans.class })
 public class DatabaseInstanceMain {
 
 	/** The response to a write that was certainly not applied. */
@@ -102,12 +102,14 @@ public class DatabaseInstanceMain {
 	HikariDataSource dataSource(Environment environment) {
 		HikariDataSource dataSource = new HikariDataSource();
 		dataSource.setJdbcUrl(environment.getRequiredProperty("spring.datasource.url"));
+		// During a rollout, the default pools would exhaust the server's connections.
+		dataSource.setMaximumPoolSize(3);
 		return dataSource;
 	}
 
 	@Bean
-	Commands commands(Cluster cluster, ObjectProvider<OrderJob> orderJob) {
-		return new Commands(cluster, orderJob);
+	Commands commands(Cluster cluster, ObjectProvider<OrderJob> orderJob, ObjectProvider<Purchases> purchases) {
+		return new Commands(cluster, orderJob, purchases);
 	}
 
 	@Configuration(proxyBeanMethods = false)
@@ -134,14 +136,17 @@ public class DatabaseInstanceMain {
 
 		private final ObjectProvider<OrderJob> orderJob;
 
+		private final ObjectProvider<Purchases> purchases;
+
 		private volatile boolean stopped;
 
 		private volatile Queue<String> watched = new ConcurrentLinkedQueue<>();
 
 		private @Nullable Watch watch;
 
-		Commands(Cluster cluster, ObjectProvider<OrderJob> orderJob) {
+		Commands(Cluster cluster, ObjectProvider<OrderJob> orderJob, ObjectProvider<Purchases> purchases) {
 			this.orderJob = orderJob;
+			this.purchases = purchases;
 			this.cluster = cluster;
 		}
 
@@ -176,7 +181,7 @@ public class DatabaseInstanceMain {
 						this.orderJob.getObject().finish();
 						yield "finishing";
 					}
-					default -> throw new IllegalArgumentException("Unknown command " + words);
+					default -> this.purchases.getObject().execute(words);
 				};
 			}
 			catch (ClusterException ex) {
