@@ -1,8 +1,9 @@
 /**
- * Integrations with Spring and with other libraries. Each subpackage contains its own
+ * Integrations with Spring and with other libraries. Each feature has its own
  * auto-configuration:
  * <ul>
  * <li>{@code locking}: {@code @ClusterLocked} methods</li>
+ * <li>{@code transaction} and {@code outbox}: database transactions</li>
  * <li>{@code scheduling}: cluster jobs and task handlers</li>
  * <li>{@code session} and {@code security}: Spring Session and Spring Security</li>
  * <li>{@code web}: status 503 for requests that need an unavailable cluster</li>

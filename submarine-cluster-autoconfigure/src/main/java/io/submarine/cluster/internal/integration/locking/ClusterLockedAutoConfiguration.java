@@ -1,5 +1,7 @@
 package io.submarine.cluster.internal.integration.locking;
 
+import io.submarine.cluster.internal.integration.transaction.TransactionManagers;
+import io.submarine.cluster.internal.support.caller.TransactionObserver;
 import io.submarine.cluster.lock.ClusterLocked;
 import io.submarine.cluster.lock.ClusterLocks;
 import org.aopalliance.aop.Advice;
@@ -60,13 +62,6 @@ final class ClusterLockedAutoConfiguration {
 			return advisor(locked, new LockInterceptor(beans), Ordered.LOWEST_PRECEDENCE - 1);
 		}
 
-		@Bean("submarine.transactionManagerPostProcessor")
-		@ConditionalOnClass(name = "org.springframework.transaction.ConfigurableTransactionManager")
-		@Role(BeanDefinition.ROLE_INFRASTRUCTURE)
-		static TransactionManagerPostProcessor transactionManagerPostProcessor(ConfigurableBeanFactory beans) {
-			return new TransactionManagerPostProcessor(beans);
-		}
-
 		@Bean("submarine.reactiveCommitAdvisor")
 		@ConditionalOnBean(type = "org.springframework.transaction.ReactiveTransactionManager")
 		@Role(BeanDefinition.ROLE_INFRASTRUCTURE)
@@ -79,6 +74,21 @@ final class ClusterLockedAutoConfiguration {
 			DefaultPointcutAdvisor advisor = new DefaultPointcutAdvisor(pointcut, advice);
 			advisor.setOrder(order);
 			return advisor;
+		}
+
+	}
+
+	@Configuration(proxyBeanMethods = false)
+	@ConditionalOnBean(ClusterLocks.class)
+	@ConditionalOnClass(name = "org.springframework.transaction.ConfigurableTransactionManager")
+	@Import(TransactionManagers.Registration.class)
+	@Role(BeanDefinition.ROLE_INFRASTRUCTURE)
+	static class Transactions {
+
+		@Bean("submarine.commitCheck")
+		@Role(BeanDefinition.ROLE_INFRASTRUCTURE)
+		static TransactionObserver commitCheck() {
+			return new CommitCheckObserver();
 		}
 
 	}

@@ -5,10 +5,14 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.WeakHashMap;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Consumer;
 
 import com.google.errorprone.annotations.concurrent.GuardedBy;
+import org.jspecify.annotations.Nullable;
+
+import org.springframework.transaction.TransactionExecution;
 
 /**
  * Tracks the open reactive transactions of this JVM. A reactive transaction is stored in
@@ -18,24 +22,25 @@ import com.google.errorprone.annotations.concurrent.GuardedBy;
 public final class ReactiveTransactions {
 
 	/** The reason why a call is refused if {@link #mayIncludeCaller()} is true. */
-	public static final String REFUSAL = "reactive code made the call, and the library cannot wait for the commit of "
-			+ "a reactive transaction. Make the call outside the transaction or after its commit, and confirm that "
+	public static final String REFUSAL = "the call may belong to a reactive transaction, whose commit the library "
+			+ "cannot wait for. Make the call outside the transaction or after its commit, and confirm that "
 			+ "by calling immediately() first.";
 
 	private static final int MAX_TASKS = 1_000;
-
-	private static final List<String> REACTIVE_PACKAGES = List.of("reactor.core.", "kotlin.coroutines.",
-			"kotlinx.coroutines.");
 
 	/** The applications that have a reactive transaction manager. */
 	private static final Set<Object> APPLICATIONS = ConcurrentHashMap.newKeySet();
 
 	/**
-	 * The tasks to run after each transaction. The keys are weak, because Spring does not
-	 * report the end of a transaction whose commit is canceled.
+	 * The keys are weak, because Spring does not report the end of a transaction whose
+	 * commit is canceled.
 	 */
 	@GuardedBy("itself")
-	private static final Map<Object, Set<Consumer<Boolean>>> OPEN = new WeakHashMap<>();
+	private static final Map<TransactionExecution, Waiting> OPEN = new WeakHashMap<>();
+
+	/** The last result of {@link #whenOpenOnesEnd()}, while it is valid. */
+	@GuardedBy("OPEN")
+	private static @Nullable CompletableFuture<?> allEnded;
 
 	private ReactiveTransactions() {
 	}
@@ -49,36 +54,79 @@ public final class ReactiveTransactions {
 	}
 
 	/**
-	 * Returns whether the calling code could be part of a reactive transaction. The
-	 * result does not depend on whether a transaction is open, because a call outside a
-	 * transaction would then be refused only under load, and never in a test.
+	 * Returns whether the calling code could be part of a reactive transaction. On a
+	 * non-blocking thread, the result does not depend on whether a transaction is open,
+	 * because a call would then be refused only under load, and never in a test.
 	 */
 	public static boolean mayIncludeCaller() {
-		return !APPLICATIONS.isEmpty() && StackWalker.getInstance()
-			.walk((frames) -> frames.map(StackWalker.StackFrame::getClassName)
-				.anyMatch((name) -> REACTIVE_PACKAGES.stream().anyMatch(name::startsWith)));
+		return !APPLICATIONS.isEmpty() && (CallingThread.isNonBlocking() || isAnyOpen())
+				&& CurrentTransaction.frame() == null;
 	}
 
-	public static void opened(Object transaction) {
+	/**
+	 * Returns a future that completes when all transactions that are open now have ended.
+	 * The caller needs a timeout, because Spring does not report every end.
+	 * @return {@code null} unless the thread is non-blocking and a transaction is open
+	 */
+	public static @Nullable CompletableFuture<?> whenOpenOnesEnd() {
+		if (APPLICATIONS.isEmpty() || !CallingThread.isNonBlocking()) {
+			return null;
+		}
+		closeCompleted();
 		synchronized (OPEN) {
-			OPEN.put(transaction, new LinkedHashSet<>());
+			if (allEnded == null && !OPEN.isEmpty()) {
+				allEnded = CompletableFuture
+					.allOf(OPEN.values().stream().map(Waiting::ended).toArray(CompletableFuture<?>[]::new));
+			}
+			return OPEN.isEmpty() ? null : allEnded;
 		}
 	}
 
-	public static void closed(Object transaction, boolean committed) {
-		Set<Consumer<Boolean>> tasks;
+	public static void opened(TransactionExecution transaction) {
 		synchronized (OPEN) {
-			tasks = OPEN.remove(transaction);
+			OPEN.put(transaction, new Waiting(new LinkedHashSet<>(), new CompletableFuture<>()));
+			allEnded = null;
 		}
-		if (tasks != null) {
-			tasks.forEach((task) -> task.accept(committed));
+	}
+
+	public static void closed(TransactionExecution transaction, boolean committed) {
+		Waiting waiting;
+		synchronized (OPEN) {
+			waiting = OPEN.remove(transaction);
+			allEnded = null;
+		}
+		if (waiting != null) {
+			try {
+				waiting.tasks().forEach((task) -> task.accept(committed));
+			}
+			finally {
+				waiting.ended().complete(null);
+			}
 		}
 	}
 
 	public static boolean isAnyOpen() {
 		synchronized (OPEN) {
-			return !OPEN.isEmpty();
+			if (OPEN.isEmpty()) {
+				return false;
+			}
+			for (TransactionExecution transaction : OPEN.keySet()) {
+				if (!transaction.isCompleted()) {
+					return true;
+				}
+			}
 		}
+		closeCompleted();
+		return false;
+	}
+
+	/** Spring skips its listeners if an {@code afterCommit} callback fails. */
+	private static void closeCompleted() {
+		List<TransactionExecution> completed;
+		synchronized (OPEN) {
+			completed = OPEN.keySet().stream().filter(TransactionExecution::isCompleted).toList();
+		}
+		completed.forEach((transaction) -> closed(transaction, false));
 	}
 
 	/**
@@ -89,8 +137,12 @@ public final class ReactiveTransactions {
 	 */
 	public static void afterEach(Consumer<Boolean> task, Consumer<Boolean> overflow) {
 		synchronized (OPEN) {
-			OPEN.values().forEach((tasks) -> tasks.add((tasks.size() < MAX_TASKS) ? task : overflow));
+			OPEN.values().forEach((each) -> each.tasks().add((each.tasks().size() < MAX_TASKS) ? task : overflow));
 		}
+	}
+
+	/** What waits for the end of one transaction. */
+	private record Waiting(Set<Consumer<Boolean>> tasks, CompletableFuture<@Nullable Void> ended) {
 	}
 
 }
