@@ -61,6 +61,17 @@ public final class Gate {
 		}
 	}
 
+	/** Runs the waiting actions regardless of their conditions. */
+	public void flush() {
+		synchronized (this) {
+			for (int i = this.queue.size(); i > 0; i--) {
+				Waiting each = this.queue.remove();
+				this.queue.add(new Waiting(null, each.action(), each.deadline()));
+			}
+		}
+		drain();
+	}
+
 	private synchronized boolean enqueue(@Nullable CompletableFuture<?> condition, Runnable action) {
 		if (this.queue.isEmpty() && (condition == null || condition.isDone())) {
 			return false;

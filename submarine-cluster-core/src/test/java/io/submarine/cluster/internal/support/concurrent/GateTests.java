@@ -39,6 +39,14 @@ class GateTests {
 	}
 
 	@Test
+	void flushEndsAllWaits() {
+		var _ = runLater("first");
+		var _ = runLater("second");
+		this.gate.flush();
+		assertThat(this.ran).containsExactly("first", "second");
+	}
+
+	@Test
 	void eachActionHasItsOwnTimeout() {
 		var _ = runLater("first");
 		this.time.advance(Duration.ofSeconds(3));
