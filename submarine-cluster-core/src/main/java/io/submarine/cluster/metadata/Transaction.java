@@ -4,7 +4,7 @@ import java.util.ArrayList;
 import java.util.List;
 
 import io.submarine.cluster.internal.support.caller.CallSiteWarning;
-import io.submarine.cluster.internal.support.caller.CallingThread;
+import io.submarine.cluster.internal.support.caller.CurrentTransaction;
 import io.submarine.cluster.metadata.WriteOptions.Condition;
 import io.submarine.cluster.task.Task;
 import org.jspecify.annotations.Nullable;
@@ -53,7 +53,7 @@ public final class Transaction {
 	 * they are atomic with writes whose result the caller needs immediately.
 	 */
 	void warnIfPublishingBeforeCommit() {
-		if (CallingThread.isInTransaction()
+		if (CurrentTransaction.frame() != null
 				&& this.thenSteps.stream().anyMatch((step) -> step.kind() == Step.Kind.PUBLISH)) {
 			EARLY_EVENT.log("A key-value transaction with an event was committed inside a database transaction. "
 					+ "Listeners receive the event before the database commit, and even after a rollback. Commit the "

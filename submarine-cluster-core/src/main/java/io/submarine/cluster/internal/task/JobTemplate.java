@@ -24,7 +24,7 @@ import io.submarine.cluster.internal.protocol.TaskKeys;
 import io.submarine.cluster.internal.protocol.TaskSelection;
 import io.submarine.cluster.internal.protocol.TaskView;
 import io.submarine.cluster.internal.support.caller.CallSiteWarning;
-import io.submarine.cluster.internal.support.caller.CallingThread;
+import io.submarine.cluster.internal.support.caller.CurrentTransaction;
 import io.submarine.cluster.internal.support.concurrent.Loggers;
 import io.submarine.cluster.job.ClusterJobs;
 import io.submarine.cluster.job.JobInfo;
@@ -125,7 +125,7 @@ public final class JobTemplate implements ClusterJobs {
 	}
 
 	private void change(String name, Action action, long token) {
-		if ((action == Action.RUN_NOW || action == Action.RESUME) && CallingThread.isInTransaction()) {
+		if ((action == Action.RUN_NOW || action == Action.RESUME) && CurrentTransaction.frame() != null) {
 			this.transactionWarning.log("Job '{}' was told to run or resume inside a database transaction. The "
 					+ "job can start before the commit and miss the changes of the transaction, and a rollback does "
 					+ "not undo the request. Call ClusterJobs after the commit, for example in a "

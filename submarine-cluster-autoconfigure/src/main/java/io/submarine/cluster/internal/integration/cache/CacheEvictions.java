@@ -24,7 +24,7 @@ import io.submarine.cluster.event.ClusterEvent;
 import io.submarine.cluster.internal.event.ClusterEventTemplate;
 import io.submarine.cluster.internal.event.Outbox;
 import io.submarine.cluster.internal.lock.ThreadLocks;
-import io.submarine.cluster.internal.support.caller.CallingThread;
+import io.submarine.cluster.internal.support.caller.CurrentTransaction;
 import io.submarine.cluster.internal.support.caller.ReactiveTransactions;
 import io.submarine.cluster.internal.support.concurrent.LogLimiter;
 import io.submarine.cluster.internal.support.concurrent.Loggers;
@@ -48,9 +48,6 @@ import org.springframework.cache.CacheManager;
 import org.springframework.cache.interceptor.CacheAspectSupport;
 import org.springframework.cache.interceptor.CacheResolver;
 import org.springframework.context.event.EventListener;
-import org.springframework.transaction.support.TransactionSynchronization;
-import org.springframework.transaction.support.TransactionSynchronizationManager;
-import org.springframework.util.ClassUtils;
 
 /**
  * Propagates cache evictions between this instance and the other instances. Publishes the
@@ -61,10 +58,6 @@ final class CacheEvictions implements BeanPostProcessor, BeanFactoryInitializer<
 		SmartInitializingSingleton, DisposableBean, WatchListener<ClusterEvent<Eviction.Batch>> {
 
 	private static final Logger logger = Loggers.get(CacheEvictions.class);
-
-	private static final boolean TRANSACTIONS = ClassUtils.isPresent(
-			"org.springframework.transaction.support.TransactionSynchronizationManager",
-			CacheEvictions.class.getClassLoader());
 
 	/**
 	 * Set while the current thread performs an eviction that must not be published. A
@@ -226,7 +219,7 @@ final class CacheEvictions implements BeanPostProcessor, BeanFactoryInitializer<
 
 	void send(Eviction eviction) {
 		if (!isLocalOnly()) {
-			if (!CallingThread.isInTransaction()) {
+			if (CurrentTransaction.frame() == null) {
 				// The change may belong to any of the open reactive transactions.
 				ReactiveTransactions.afterEach(new Repeat(this, eviction, false),
 						new Repeat(this, Eviction.ofAll(eviction.cache()), false));
@@ -238,7 +231,7 @@ final class CacheEvictions implements BeanPostProcessor, BeanFactoryInitializer<
 			ClusterEventTemplate events = this.publisher;
 			boolean stored = events != null
 					&& events.storeInOutbox(Outbox.Kind.EVICTION, new Eviction.Batch(this.sender, List.of(eviction)));
-			afterTransaction((committed) -> {
+			PendingCorrections.once((committed) -> {
 				if (!(stored && committed)) {
 					this.outgoing.add(eviction);
 				}
@@ -251,20 +244,9 @@ final class CacheEvictions implements BeanPostProcessor, BeanFactoryInitializer<
 	 * because the value may contain that transaction's changes.
 	 */
 	void loaded(String cache, Object key) {
-		if (ReactiveTransactions.isAnyOpen() && !CallingThread.isInTransaction()) {
+		if (ReactiveTransactions.isAnyOpen() && CurrentTransaction.frame() == null) {
 			ReactiveTransactions.afterEach(new Repeat(this, Eviction.of(cache, key), true),
 					new Repeat(this, Eviction.ofAll(cache), true));
-		}
-	}
-
-	/**
-	 * Runs a task after the current Spring transaction completes, and passes it whether
-	 * the transaction was committed without a later rollback to a savepoint. Does nothing
-	 * if no transaction is active.
-	 */
-	static void afterTransaction(Consumer<Boolean> task) {
-		if (TRANSACTIONS) {
-			AfterTransaction.register(task);
 		}
 	}
 
@@ -420,48 +402,6 @@ final class CacheEvictions implements BeanPostProcessor, BeanFactoryInitializer<
 			else if (!committed) {
 				this.evictions.receive(this.eviction);
 			}
-		}
-
-	}
-
-	/**
-	 * Runs a task after a transaction completes. This code is in a separate class because
-	 * spring-tx is an optional dependency. {@code AfterCommit} is not suitable, because a
-	 * cache must also be corrected after a rollback.
-	 */
-	private static final class AfterTransaction implements TransactionSynchronization {
-
-		private final Consumer<Boolean> task;
-
-		private boolean partlyRolledBack;
-
-		private AfterTransaction(Consumer<Boolean> task) {
-			this.task = task;
-		}
-
-		static void register(Consumer<Boolean> task) {
-			if (TransactionSynchronizationManager.isSynchronizationActive()) {
-				TransactionSynchronizationManager.registerSynchronization(new AfterTransaction(task));
-			}
-		}
-
-		/**
-		 * Runs first, so that event listeners and the next holder of a lock do not find a
-		 * stale value in the local cache.
-		 */
-		@Override
-		public int getOrder() {
-			return HIGHEST_PRECEDENCE;
-		}
-
-		@Override
-		public void savepointRollback(Object savepoint) {
-			this.partlyRolledBack = true;
-		}
-
-		@Override
-		public void afterCompletion(int status) {
-			this.task.accept(status == STATUS_COMMITTED && !this.partlyRolledBack);
 		}
 
 	}

@@ -183,7 +183,7 @@ final class SharedCache implements Cache {
 			// Check again after the transaction, because a transaction-aware cache does
 			// not store the value until the commit. After a rollback, the value may
 			// contain changes that were never committed.
-			CacheEvictions.afterTransaction((committed) -> {
+			PendingCorrections.locally((committed) -> {
 				if (committed) {
 					evictIfChanged(load);
 				}
@@ -242,7 +242,7 @@ final class SharedCache implements Cache {
 			return;
 		}
 		this.evictions.changed(getName(), key);
-		CacheEvictions.afterTransaction((committed) -> {
+		PendingCorrections.locally((committed) -> {
 			this.evictions.changed(getName(), key);
 			if (!(committed && current.getAsBoolean())) {
 				CacheEvictions.locally((key != null) ? () -> this.local.evictIfPresent(key) : this.local::invalidate);

@@ -18,7 +18,7 @@ import io.submarine.cluster.NotAppliedException.Reason;
 import io.submarine.cluster.ReadFailedException;
 import io.submarine.cluster.internal.instance.ClusterParts.Services;
 import io.submarine.cluster.internal.support.caller.CallSiteWarning;
-import io.submarine.cluster.internal.support.caller.CallingThread;
+import io.submarine.cluster.internal.support.caller.CurrentTransaction;
 import io.submarine.cluster.internal.task.Handler;
 import io.submarine.cluster.internal.task.Schedules;
 import io.submarine.cluster.job.ClusterScheduler;
@@ -123,7 +123,7 @@ final class RegisteredJobs implements ClusterScheduler, ApplicationListener<Appl
 	}
 
 	private void warnIfInTransaction(String name) {
-		if (CallingThread.isInTransaction()) {
+		if (CurrentTransaction.frame() != null) {
 			this.transactionWarning
 				.log("Job '{}' was registered, rescheduled or removed inside a database transaction. A new job can "
 						+ "start before the commit, and a rollback does not undo the call. Call ClusterScheduler after the commit, "

@@ -58,6 +58,8 @@ import org.springframework.context.ConfigurableApplicationContext;
 import org.springframework.context.annotation.Bean;
 import org.springframework.context.annotation.DependsOn;
 import org.springframework.context.annotation.Primary;
+import org.springframework.transaction.TransactionExecution;
+import org.springframework.transaction.support.SimpleTransactionStatus;
 import org.springframework.transaction.support.TransactionSynchronization;
 import org.springframework.transaction.support.TransactionSynchronizationManager;
 import org.springframework.transaction.support.TransactionSynchronizationUtils;
@@ -429,7 +431,7 @@ class SharedCacheTests {
 	void evictionIsRepeatedEverywhereAfterAReactiveTransaction() {
 		Instance a = start(Prices.class);
 		Instance b = start(Prices.class);
-		Object transaction = new Object();
+		TransactionExecution transaction = new SimpleTransactionStatus();
 		ReactiveTransactions.opened(transaction);
 		try {
 			a.prices().remove("tea");
@@ -446,7 +448,7 @@ class SharedCacheTests {
 	void tooManyEvictionsDuringAReactiveTransactionClearTheCache() {
 		Instance a = start(Prices.class);
 		a.prices().find("tea", () -> 1);
-		Object transaction = new Object();
+		TransactionExecution transaction = new SimpleTransactionStatus();
 		ReactiveTransactions.opened(transaction);
 		try {
 			IntStream.rangeClosed(0, 1000).forEach(a.cache("prices")::evict);
@@ -462,7 +464,7 @@ class SharedCacheTests {
 	void valueLoadedDuringAReactiveTransactionIsEvictedOnlyByARollback() {
 		Instance a = start(Prices.class);
 		for (boolean committed : List.of(true, false)) {
-			Object transaction = new Object();
+			TransactionExecution transaction = new SimpleTransactionStatus();
 			ReactiveTransactions.opened(transaction);
 			try {
 				a.prices().find(committed ? "tea" : "milk", () -> 1);
