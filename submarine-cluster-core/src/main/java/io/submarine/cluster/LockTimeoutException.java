@@ -24,8 +24,23 @@ public final class LockTimeoutException extends NotAppliedException {
 	 * holder is unknown
 	 */
 	public LockTimeoutException(String lockName, Duration waited, @Nullable String holder) {
-		super(Reason.LOCK_TAKEN, "Could not acquire lock '%.400s' within %s ms because it is held by %s"
-			.formatted(lockName, Math.max(0, waited.toMillis()), (holder != null) ? holder : "another caller"), null);
+		this(lockName, waited, holder, "");
+	}
+
+	/**
+	 * Creates an exception whose message also tells the reader what to do.
+	 * @param lockName the name of the lock
+	 * @param waited the maximum time that the caller was allowed to wait
+	 * @param holder the ID of the member that holds the lock, or {@code null} if the
+	 * holder is unknown
+	 * @param advice the sentences that end the message, or an empty string
+	 */
+	public LockTimeoutException(String lockName, Duration waited, @Nullable String holder, String advice) {
+		super(Reason.LOCK_TAKEN,
+				"Could not acquire lock '%.400s' within %s ms because it is held by %s".formatted(lockName,
+						Math.max(0, waited.toMillis()), (holder != null) ? holder : "another caller")
+						+ (advice.isEmpty() ? "" : ". " + advice),
+				null);
 		this.lockName = lockName;
 	}
 

@@ -106,6 +106,12 @@ class Jobs {
 		}
 	}
 
+	ClusterLock startEditing(long document) {
+		ClusterLock lock = this.locks.acquire("documents/" + document);
+		lock.detach();
+		return lock;
+	}
+
 	void markSent(ClusterLock lock) { // ConditionFailedException if the lock has passed on
 		this.metadata.commit(Transaction.when(lock.key()).isPresent().thenPut("invoices/7", "sent"));
 	}
@@ -141,6 +147,7 @@ class Jobs {
 		for (int number = 0; number < 1024; number++) {
 			ClusterLock lock = this.locks.tryAcquire("workers/" + number, Duration.ZERO);
 			if (lock != null) {
+				lock.detach();
 				return new Worker(number, lock);
 			}
 		}

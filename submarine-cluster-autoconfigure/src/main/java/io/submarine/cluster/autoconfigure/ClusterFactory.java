@@ -235,6 +235,8 @@ final class ClusterFactory implements BeanFactoryInitializer<ListableBeanFactory
 				settings.mode(data, clientName, local, this.closer), new SpringBeans(this, settings, data, clientName),
 				this.closer::add);
 		instance.locks().onAcquired(AcquiredLocks::register);
+		instance.locks().onClosing(AcquiredLocks::protect);
+		this.closer.add(instance.locks()::applicationClosed);
 		if (properties.events().allowShutdown()) {
 			obeyShutdownRequests(name, instance.events());
 		}

@@ -78,6 +78,25 @@ public interface ClusterLock extends AutoCloseable {
 	String key();
 
 	/**
+	 * Declares that the thread that has acquired this lock no longer works under it, so
+	 * that a loss of the lock does not roll back that thread's later transactions. The
+	 * lock remains held until it is closed. It still protects a transaction that has
+	 * already begun, and the transaction in which it is closed.
+	 * <p>
+	 * Call this method if you store the lock, or pass it to another thread, on a thread
+	 * that your application or another library manages. A lock is detached automatically
+	 * at the end of the servlet request, job, task, listener call or callback that has
+	 * acquired it, and at the end of a task on Spring Boot's auto-configured executor or
+	 * scheduler.
+	 * <p>
+	 * Any thread can call this method, which does not block. It has no effect on the lock
+	 * of a job, a task, a {@link ClusterLocked} method or {@link ClusterLocks#withLock}.
+	 * The default implementation does nothing.
+	 */
+	default void detach() {
+	}
+
+	/**
 	 * Releases this lock. Always close a lock, even if {@link #isHeld()} has returned
 	 * {@code false}, because a lock that was only in doubt is otherwise held for as long
 	 * as this instance runs.
@@ -90,7 +109,9 @@ public interface ClusterLock extends AutoCloseable {
 	 * <p>
 	 * If you call this method inside a Spring transaction, the lock is released only
 	 * after that transaction has completed, so that the next holder sees the committed
-	 * data. Until then, the calling thread can acquire the lock again without waiting.
+	 * data. Until then, the calling thread can acquire the lock again without waiting. If
+	 * the lock is lost, that transaction is rolled back. The completion of a transaction
+	 * waits at most 250 ms for all its releases, which then continue in the background.
 	 */
 	@Override
 	void close();

@@ -27,11 +27,11 @@ import org.jspecify.annotations.Nullable;
  * {@link ClusterLocked}.
  * <p>
  * <b>Transactions.</b> A lock that is closed inside a Spring transaction is released
- * after that transaction has completed. If a lock is lost during a Spring transaction of
- * the thread that acquired it, the commit fails with a
- * {@link io.submarine.cluster.NotAppliedException} and the transaction is rolled back. A
- * transaction that starts after the loss only logs a warning, because the thread may have
- * moved on to unrelated work. With {@link #withLock}, every transaction that the function
+ * after that transaction has completed. A lock protects the transactions in which it is
+ * acquired or closed, and those that the acquiring thread starts until the lock is closed
+ * or {@linkplain ClusterLock#detach() detached}. If the lock is lost, the commit of such
+ * a transaction fails with a {@link io.submarine.cluster.NotAppliedException}, and the
+ * transaction is rolled back. With {@link #withLock}, every transaction that the function
  * commits on its own thread is checked.
  * <p>
  * <b>JPA.</b> If the thread has an open persistence context, as with open-in-view,
@@ -56,10 +56,18 @@ public interface ClusterLocks {
 	 * Acquires a lock, waiting for as long as other callers hold it. Once the call is
 	 * waiting for another holder, it keeps waiting even if the cluster loses its quorum.
 	 * A waiting call also delays a graceful shutdown if the shutdown waits for the
-	 * calling thread. Deadlocks are not resolved, but a wait of 30 seconds causes a
-	 * warning that names the holder and the locks of the waiting thread.
+	 * calling thread. A wait of 30 seconds causes a warning that names the holder and the
+	 * locks of the waiting thread.
+	 * <p>
+	 * Inside a blocking Spring transaction, even a suspended one, the wait ends after a
+	 * random time of 10 to 12 seconds. Transactions keep their locks until they complete,
+	 * so two transactions that lock the same names in a different order would otherwise
+	 * wait forever. Use {@link #tryAcquire} to choose another limit. Outside
+	 * transactions, deadlocks are not resolved.
 	 * @param name the name of the lock
 	 * @return the lock, which the caller must close
+	 * @throws io.submarine.cluster.LockTimeoutException if the wait inside a transaction
+	 * has reached its limit
 	 * @throws io.submarine.cluster.NotAppliedException if the name is invalid, the
 	 * key-value store is full, the cluster does not respond within the operation timeout,
 	 * the application starts destroying its beans, or the thread is interrupted (its
@@ -81,7 +89,7 @@ public interface ClusterLocks {
 	 * held the lock or were ahead in the queue. A try-with-resources statement accepts
 	 * {@code null}.
 	 * @throws io.submarine.cluster.NotAppliedException in the same cases as
-	 * {@link #acquire}
+	 * {@link #acquire}, except for the limit inside a transaction
 	 * @throws IllegalStateException in the same cases as {@link #acquire}
 	 */
 	@Nullable ClusterLock tryAcquire(String name, Duration wait);

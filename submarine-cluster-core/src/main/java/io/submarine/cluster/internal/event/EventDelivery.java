@@ -15,6 +15,7 @@ import io.submarine.cluster.internal.client.observation.ClusterObservations;
 import io.submarine.cluster.internal.event.ClusterEventCodec.UnreadableEventException;
 import io.submarine.cluster.internal.event.ClusterEventListeners.ListenerObserver;
 import io.submarine.cluster.internal.event.ClusterEventListeners.SkipReason;
+import io.submarine.cluster.internal.support.concurrent.CallScope;
 import io.submarine.cluster.internal.support.concurrent.Clock;
 import io.submarine.cluster.internal.support.concurrent.LogLimiter;
 import io.submarine.cluster.internal.support.concurrent.Loggers;
@@ -161,7 +162,7 @@ final class EventDelivery {
 		for (int attempt = 1;; attempt++) {
 			long begin = clock.nanoTime();
 			try {
-				if (call.call()) {
+				if (callInScope(call)) {
 					this.observer.get().delivered(clock.nanoTime() - begin);
 				}
 				clearInterrupt(stop);
@@ -188,6 +189,16 @@ final class EventDelivery {
 					return false;
 				}
 			}
+		}
+	}
+
+	private static boolean callInScope(Callable<Boolean> call) throws Exception {
+		long scope = CallScope.begin();
+		try {
+			return call.call();
+		}
+		finally {
+			CallScope.end(scope);
 		}
 	}
 

@@ -15,8 +15,8 @@ import java.util.function.Supplier;
 
 import io.submarine.cluster.internal.client.CallbackPool;
 import io.submarine.cluster.internal.client.lease.LeaseKeeper.Loss;
-import io.submarine.cluster.internal.support.caller.AfterCompletion;
 import io.submarine.cluster.internal.support.caller.CallingThread;
+import io.submarine.cluster.internal.support.concurrent.CallScope;
 import io.submarine.cluster.internal.support.concurrent.Callbacks;
 import io.submarine.cluster.internal.support.concurrent.LogLimiter;
 import io.submarine.cluster.internal.support.concurrent.Loggers;
@@ -37,7 +37,7 @@ import com.google.errorprone.annotations.concurrent.GuardedBy;
  * must stop the holder's work before another holder can start.
  * <p>
  * A lock that is closed inside a transaction keeps its ticket until that transaction has
- * completed. Otherwise, the next holder could read the data before the commit.
+ * completed, as {@code KeptLocks} arranges.
  */
 final class HeldLock implements SettlingLock {
 
@@ -55,8 +55,7 @@ final class HeldLock implements SettlingLock {
 
 	private final Consumer<String> onGivenUp;
 
-	/** Called on a thread that closes the lock inside a transaction. */
-	private final Consumer<ClusterLock> onKept;
+	private final Source source;
 
 	/**
 	 * Tasks that run when the lock may have changed its state. They must not block.
@@ -80,7 +79,7 @@ final class HeldLock implements SettlingLock {
 	private @Nullable CompletableFuture<?> deletion;
 
 	/**
-	 * The number of open transactions in which the lock was closed.
+	 * The number of open transactions that keep the lock.
 	 */
 	@GuardedBy("this")
 	private int transactions;
@@ -91,6 +90,10 @@ final class HeldLock implements SettlingLock {
 	 */
 	@GuardedBy("this")
 	private int use;
+
+	/** Undoes the latest {@link #attach()}. */
+	@GuardedBy("this")
+	private @Nullable Runnable attachment;
 
 	private volatile boolean closed;
 
@@ -112,7 +115,7 @@ final class HeldLock implements SettlingLock {
 	private final CompletableFuture<Boolean> lostAtRelease = new CompletableFuture<>();
 
 	HeldLock(LockCalls lockCalls, LockLease lease, String key, long token, long period,
-			Supplier<CompletableFuture<?>> release, Consumer<String> onGivenUp, Consumer<ClusterLock> onKept) {
+			Supplier<CompletableFuture<?>> release, Consumer<String> onGivenUp, Source source) {
 		this.lockCalls = lockCalls;
 		this.lease = lease;
 		this.key = key;
@@ -120,7 +123,7 @@ final class HeldLock implements SettlingLock {
 		this.confirmedPeriod = period;
 		this.release = release;
 		this.onGivenUp = onGivenUp;
-		this.onKept = onKept;
+		this.source = source;
 	}
 
 	@Override
@@ -131,6 +134,30 @@ final class HeldLock implements SettlingLock {
 	@Override
 	public String key() {
 		return this.key;
+	}
+
+	Name name() {
+		return new Name(this.lockCalls, Ticket.nameOf(this.key));
+	}
+
+	/** Makes an open lock protect the work of the current thread. */
+	synchronized void attach() {
+		detach();
+		if (!this.closed) {
+			this.attachment = CallScope.attach(this);
+		}
+	}
+
+	@Override
+	public synchronized void detach() {
+		if (this.attachment != null) {
+			this.attachment.run();
+			this.attachment = null;
+		}
+	}
+
+	boolean hasOutlivedItsApplication() {
+		return this.source.isClosed();
 	}
 
 	@Override
@@ -226,10 +253,6 @@ final class HeldLock implements SettlingLock {
 		});
 	}
 
-	void onClosed(Runnable task) {
-		var _ = this.lostAtRelease.thenRun(task);
-	}
-
 	@Override
 	public boolean wasLost() {
 		return this.lostAtRelease
@@ -255,14 +278,25 @@ final class HeldLock implements SettlingLock {
 
 	@Override
 	public void close() {
+		boolean kept;
 		synchronized (this) {
 			if (this.closed) {
 				return;
 			}
-			this.closed = true;
+			kept = markClosed();
 		}
-		if (!keepForTransaction()) {
-			releaseAndWait();
+		if (CallingThread.isNonBlocking()) {
+			if (!kept) {
+				var _ = release();
+			}
+			return;
+		}
+		long deadline = this.lockCalls.nanoTime() + this.lockCalls.timeout.toNanos();
+		otherThreadsCallbacks().forEach((task) -> await(task, deadline));
+		String problem = kept ? null : await(delete(), deadline);
+		if (problem != null && isConfirmed()) {
+			logger.info("The cluster has not confirmed the release of {}. The release will be retried in the "
+					+ "background. Cause: {}", this, problem);
 		}
 	}
 
@@ -272,43 +306,40 @@ final class HeldLock implements SettlingLock {
 	 * transaction
 	 */
 	CompletableFuture<?> closeAsync() {
-		this.closed = true;
-		return keepForTransaction() ? CompletableFuture.completedFuture(true) : release();
+		return markClosed() ? CompletableFuture.completedFuture(true) : release();
 	}
 
-	/**
-	 * Postpones the release until the current transaction has completed, and returns
-	 * whether any transaction still needs the lock.
-	 */
-	private synchronized boolean keepForTransaction() {
-		if (this.deletion != null || wasLost()) {
-			return false;
+	/** Returns whether a transaction keeps the lock. */
+	private synchronized boolean markClosed() {
+		if (this.closed) {
+			return this.transactions > 0;
 		}
-		this.hasCallbacks = false;
-		if (CallingThread.isInTransaction()) {
-			this.transactions++;
-			this.onKept.accept(this);
-			AfterCompletion.run(this::transactionCompleted);
+		this.source.closing(this);
+		this.closed = true;
+		detach();
+		// No callback starts anymore, so a lapse no longer has to be final.
+		if (!wasLost()) {
+			this.hasCallbacks = false;
 		}
 		return this.transactions > 0;
 	}
 
-	private void transactionCompleted() {
-		synchronized (this) {
-			if (--this.transactions > 0 || !this.closed) {
-				return;
-			}
-		}
-		releaseAndWait();
+	synchronized void transactionJoined() {
+		this.transactions++;
 	}
 
 	/**
-	 * Opens this lock again if it has the given key prefix and is kept only for a
-	 * transaction. The transaction's thread would otherwise wait for itself.
+	 * Releases a closed lock after its last transaction, without blocking.
+	 * @return a future like that of {@link #release}
 	 */
-	synchronized boolean reopen(LockCalls cluster, String prefix) {
-		if (!this.closed || this.transactions == 0 || this.deletion != null || cluster != this.lockCalls
-				|| !this.key.startsWith(prefix)) {
+	synchronized CompletableFuture<?> transactionCompleted() {
+		this.transactions--;
+		return (this.transactions == 0 && this.closed) ? release() : CompletableFuture.completedFuture(true);
+	}
+
+	/** Opens this lock again if it is kept only for a transaction. */
+	synchronized boolean reopen() {
+		if (!this.closed || this.transactions == 0 || this.deletion != null) {
 			return false;
 		}
 		if (wasLost()) {
@@ -320,23 +351,9 @@ final class HeldLock implements SettlingLock {
 		return true;
 	}
 
-	private void releaseAndWait() {
-		List<Future<?>> tasks;
-		synchronized (this) {
-			this.begun.remove(Thread.currentThread());
-			tasks = List.copyOf(this.begun.values());
-		}
-		if (CallingThread.isNonBlocking()) {
-			var _ = release();
-			return;
-		}
-		long deadline = this.lockCalls.nanoTime() + this.lockCalls.timeout.toNanos();
-		tasks.forEach((task) -> await(task, deadline));
-		String problem = await(delete(), deadline);
-		if (problem != null && isConfirmed()) {
-			logger.info("The cluster has not confirmed the release of {}. The release will be retried in the "
-					+ "background. Cause: {}", this, problem);
-		}
+	private synchronized List<Future<?>> otherThreadsCallbacks() {
+		this.begun.remove(Thread.currentThread());
+		return List.copyOf(this.begun.values());
 	}
 
 	/**
@@ -385,6 +402,21 @@ final class HeldLock implements SettlingLock {
 	@Override
 	public String toString() {
 		return "lock '%s' (token %s)".formatted(Ticket.nameOf(this.key), this.token);
+	}
+
+	/** Identifies a lock among those of all clusters and instances in this JVM. */
+	record Name(LockCalls instance, String storedName) {
+	}
+
+	/** The instance that has granted a lock. Its methods must not block. */
+	interface Source {
+
+		/** Called on the thread that closes a lock. */
+		void closing(HeldLock lock);
+
+		/** Returns whether the application has shut down for good. */
+		boolean isClosed();
+
 	}
 
 }

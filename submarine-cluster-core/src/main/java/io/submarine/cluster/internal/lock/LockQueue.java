@@ -20,7 +20,6 @@ import io.submarine.cluster.internal.lock.LockCalls.Listing;
 import io.submarine.cluster.internal.protocol.Entry;
 import io.submarine.cluster.internal.protocol.Query;
 import io.submarine.cluster.internal.protocol.Reply;
-import io.submarine.cluster.internal.support.caller.CallingThread;
 import io.submarine.cluster.internal.support.concurrent.BackOff;
 import io.submarine.cluster.internal.support.concurrent.LogLimiter;
 import io.submarine.cluster.internal.support.concurrent.Loggers;
@@ -69,7 +68,6 @@ final class LockQueue {
 
 	void add(Waiter waiter) {
 		this.waiters.add(waiter);
-		waiter.nested = this.turn != null && this.turn.isHeldBy(waiter.thread);
 		Entry holder = (this.turn != null) ? this.turn.holder() : null;
 		if (holder != null) {
 			waiter.taken(holder);
@@ -212,7 +210,7 @@ final class LockQueue {
 	}
 
 	/** Provides what the queues of all locks share. */
-	interface Owner {
+	interface Owner extends HeldLock.Source {
 
 		/**
 		 * Returns the current lease, or requests a new lease if none exists yet or the
@@ -265,8 +263,6 @@ final class LockQueue {
 		private State state = State.STORING;
 
 		private @Nullable HeldLock lock;
-
-		private @Nullable Thread acquiredBy;
 
 		/**
 		 * The change feed position of the last listing, kept until this turn starts
@@ -516,12 +512,11 @@ final class LockQueue {
 
 		private void offer(Waiter waiter, long period) {
 			HeldLock offered = new HeldLock(LockQueue.this.lockCalls, this.lease, this.key,
-					oldest().getCreateRevision(), period, this::release, this::giveUp, ThreadLocks::addAcquired);
+					oldest().getCreateRevision(), period, this::release, this::giveUp, LockQueue.this.owner);
 			LockQueue.this.statistics.held.incrementAndGet();
 			if (waiter.result.complete(offered)) {
 				this.state = State.HELD;
 				this.lock = offered;
-				this.acquiredBy = waiter.thread;
 				taken(oldest());
 			}
 			else {
@@ -611,11 +606,6 @@ final class LockQueue {
 		 */
 		@Nullable Entry holder() {
 			return ((isWaiting() || this.state == State.HELD) && this.lease.trustedPeriod() != 0) ? oldest() : null;
-		}
-
-		boolean isHeldBy(@Nullable Thread thread) {
-			return thread != null && thread.equals(this.acquiredBy) && this.lock != null && this.lock.isHeld()
-					&& !CallingThread.isHandedOver(this.lock);
 		}
 
 		private Entry oldest() {

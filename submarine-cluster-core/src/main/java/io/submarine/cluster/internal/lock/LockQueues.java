@@ -5,6 +5,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.Consumer;
 import java.util.function.Supplier;
 
 import org.jspecify.annotations.Nullable;
@@ -14,9 +15,12 @@ import io.submarine.cluster.NotAppliedException;
 import io.submarine.cluster.NotAppliedException.Reason;
 import io.submarine.cluster.internal.client.lease.LeaseCommands;
 import io.submarine.cluster.internal.protocol.Reply;
+import io.submarine.cluster.internal.support.caller.CurrentTransaction;
+import io.submarine.cluster.internal.support.caller.Frame;
 import io.submarine.cluster.internal.support.concurrent.Loggers;
 import io.submarine.cluster.internal.support.concurrent.Loop;
 import io.submarine.cluster.internal.support.concurrent.Moment;
+import io.submarine.cluster.lock.ClusterLock;
 import io.submarine.cluster.lock.ClusterLocks;
 
 /**
@@ -39,6 +43,10 @@ final class LockQueues implements LockQueue.Owner {
 	/** Whether new waiters fail immediately. */
 	volatile boolean stopped;
 
+	volatile boolean closed;
+
+	volatile @Nullable Consumer<ClusterLock> onClosing;
+
 	private final Map<String, LockQueue> queues = new HashMap<>();
 
 	private @Nullable LockLease lease;
@@ -52,8 +60,24 @@ final class LockQueues implements LockQueue.Owner {
 		lockCalls.recovery = this::recover;
 	}
 
-	Waiter enqueue(Waiter waiter) {
+	@Override
+	public void closing(HeldLock lock) {
+		Frame frame = CurrentTransaction.frame();
+		if (frame != null) {
+			KeptLocks.keep(frame, lock);
+		}
+		Consumer<ClusterLock> callback = this.onClosing;
+		if (callback != null) {
+			callback.accept(lock);
+		}
+	}
 
+	@Override
+	public boolean isClosed() {
+		return this.closed;
+	}
+
+	Waiter enqueue(Waiter waiter) {
 		this.lockCalls.execute(() -> {
 			if (this.stopped) {
 				waiter.result.completeExceptionally(stoppedFailure());

@@ -1,14 +1,11 @@
 package io.submarine.cluster.internal.lock;
 
-import java.util.ArrayList;
-import java.util.Collections;
 import java.util.LinkedHashSet;
-import java.util.List;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
 
-import io.submarine.cluster.internal.support.caller.CallingThread;
+import io.submarine.cluster.internal.support.concurrent.CallScope;
 import io.submarine.cluster.lock.ClusterLock;
 import org.jspecify.annotations.Nullable;
 
@@ -16,100 +13,46 @@ import org.jspecify.annotations.Nullable;
  * Tracks which locks protect the work of each thread, so that a database transaction can
  * be rolled back if one of those locks is lost.
  * <p>
- * A <em>bound</em> lock is known to protect everything that the thread does, like the
- * lock of a job. A lock that the thread has merely <em>acquired</em> may have been stored
- * or passed to another thread, while the acquiring thread has returned to its pool.
+ * The lock of a job or locked method protects the thread during that call. A lock that
+ * the thread has acquired protects it until the lock is closed or detached, or until the
+ * {@link CallScope} ends.
  */
 public final class ThreadLocks {
-
-	// The sets are synchronized because any thread can close a lock.
-
-	private static final ThreadLocal<Set<ClusterLock>> BOUND = ThreadLocal.withInitial(ThreadLocks::newSet);
-
-	private static final ThreadLocal<Set<ClusterLock>> ACQUIRED = ThreadLocal.withInitial(ThreadLocks::newSet);
 
 	private ThreadLocks() {
 	}
 
-	private static Set<ClusterLock> newSet() {
-		return Collections.synchronizedSet(new LinkedHashSet<>());
-	}
-
 	/**
-	 * Binds a lock to the current thread, and returns the action that undoes this call.
+	 * Makes a lock protect the current thread during a call, even if the lock is
+	 * detached. Returns the action to run after that call.
 	 */
 	public static Runnable bind(@Nullable ClusterLock lock) {
-		Set<ClusterLock> bound = BOUND.get();
-		boolean added = lock != null && bound.add(lock);
-		return () -> {
-			if (added) {
-				bound.remove(lock);
-			}
+		return (lock != null) ? CallScope.attach(lock) : () -> {
 		};
 	}
 
-	public static void bindUntilClosed(ClusterLock lock) {
-		addUntilClosed(BOUND.get(), lock);
-	}
-
-	static void addAcquired(ClusterLock lock) {
-		if (!ACQUIRED.get().contains(lock)) {
-			addUntilClosed(ACQUIRED.get(), lock);
-		}
-	}
-
 	/**
-	 * Returns the lock with the given key prefix that the current thread has closed in a
-	 * transaction that is still open, after opening the lock again.
+	 * Makes a lock protect the current thread again, which reenters it in a later scope.
 	 */
-	static @Nullable ClusterLock reopen(LockCalls cluster, String prefix) {
-		for (ClusterLock lock : new ArrayList<>(ACQUIRED.get())) {
-			if (lock instanceof HeldLock held && held.reopen(cluster, prefix)) {
-				return lock;
-			}
-		}
-		return null;
-	}
-
-	public static void removeAcquired(ClusterLock lock) {
-		ACQUIRED.get().remove(lock);
-	}
-
-	private static void addUntilClosed(Set<ClusterLock> locks, ClusterLock lock) {
-		if (lock instanceof HeldLock held) {
-			locks.add(lock);
-			held.onClosed(() -> locks.remove(lock));
+	public static void reenter(ClusterLock lock) {
+		if (lock instanceof HeldLock held && !all().contains(lock)) {
+			held.attach();
 		}
 	}
 
-	/**
-	 * Returns the bound locks of the current thread, including
-	 * {@link ClusterLock#current()}.
-	 */
-	private static List<ClusterLock> bound() {
-		List<ClusterLock> locks = new ArrayList<>(BOUND.get());
+	/** Returns a new set with the locks that protect the current thread. */
+	public static Set<ClusterLock> all() {
+		Set<ClusterLock> locks = new LinkedHashSet<>(CallScope.attached(ClusterLock.class));
+		// The thread of a test can outlive many applications. A lock that one of them has
+		// left open must not roll back the transactions of the others.
+		locks.removeIf((lock) -> lock instanceof HeldLock held && held.hasOutlivedItsApplication());
 		ClusterLock.current().ifPresent(locks::add);
 		return locks;
 	}
 
-	/**
-	 * Returns the open locks that the current thread has acquired, except for locks that
-	 * are bound or are known to protect asynchronous work.
-	 */
-	public static List<ClusterLock> acquired() {
-		List<ClusterLock> locks = new ArrayList<>(ACQUIRED.get());
-		locks.removeAll(bound());
-		locks.removeIf(CallingThread::isHandedOver);
-		return locks;
-	}
-
-	/**
-	 * Returns a new set with the bound and the acquired locks of the current thread.
-	 */
-	public static Set<ClusterLock> all() {
-		Set<ClusterLock> locks = new LinkedHashSet<>(bound());
-		locks.addAll(acquired());
-		return locks;
+	static boolean holds(HeldLock.Name name) {
+		return all().stream()
+			.anyMatch((lock) -> lock instanceof HeldLock held && held.isHeld() && held.name().equals(name));
 	}
 
 	/**

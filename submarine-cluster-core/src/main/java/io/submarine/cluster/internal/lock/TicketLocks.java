@@ -46,8 +46,6 @@ import com.google.errorprone.annotations.concurrent.GuardedBy;
  */
 public final class TicketLocks implements ClusterLocks {
 
-	private static final Duration FOREVER = Duration.ofNanos(Long.MAX_VALUE);
-
 	static final int MAX_PENDING_CALLS = 10_000;
 
 	private final AtomicInteger pendingCalls = new AtomicInteger();
@@ -100,21 +98,32 @@ public final class TicketLocks implements ClusterLocks {
 
 	@Override
 	public ClusterLock acquire(String name) {
-		return Objects.requireNonNull(tryAcquire(name, FOREVER));
+		Duration limit = TransactionWait.limit();
+		Waiter waiter = newWaiter(name, limit, "");
+		ClusterLock lock = acquireForThread(waiter, limit);
+		if (lock == null) {
+			throw TransactionWait.timedOut(name, limit, waiter.holderName(), "tryAcquire");
+		}
+		return lock;
 	}
 
 	@Override
 	public @Nullable ClusterLock tryAcquire(String name, Duration wait) {
-		ClusterLock kept = ThreadLocks.reopen(this.lockCalls, Ticket.prefixOf(Ticket.storedName(name)));
+		return acquireForThread(newWaiter(name, wait, ""), wait);
+	}
+
+	private @Nullable ClusterLock acquireForThread(Waiter waiter, Duration wait) {
+		HeldLock kept = KeptLocks.reopen(nameOf(waiter));
 		if (kept != null) {
+			kept.attach();
 			return kept;
 		}
-		this.unstableNames.check(name);
-		ClusterLock lock = tryAcquire(name, wait, "");
+		this.unstableNames.check(waiter.name);
+		HeldLock lock = acquire(waiter, wait);
 		if (lock == null) {
 			return null;
 		}
-		ThreadLocks.addAcquired(lock);
+		lock.attach();
 		Consumer<ClusterLock> callback = this.onAcquired;
 		if (callback != null) {
 			try {
@@ -138,6 +147,14 @@ public final class TicketLocks implements ClusterLocks {
 	}
 
 	/**
+	 * Sets a callback that runs on the thread that closes a lock. The callback must
+	 * neither block nor throw.
+	 */
+	public void onClosing(Consumer<ClusterLock> callback) {
+		this.queues.onClosing = callback;
+	}
+
+	/**
 	 * Acquires a lock that the library uses internally.
 	 * @param name the name of the lock
 	 * @param wait the maximum time to wait for other holders
@@ -146,10 +163,12 @@ public final class TicketLocks implements ClusterLocks {
 	 * @return the lock or {@code null}, as for {@link #tryAcquire(String, Duration)}
 	 */
 	public @Nullable ClusterLock tryAcquire(String name, Duration wait, String purpose) {
-		checkMayBlock(name);
+		return acquire(newWaiter(name, wait, purpose), wait);
+	}
+
+	private @Nullable HeldLock acquire(Waiter waiter, Duration wait) {
+		checkMayBlock(waiter.name);
 		long nanos = Math.max(0, TimeUnit.NANOSECONDS.convert(wait));
-		Waiter waiter = newWaiter(name, nanos, purpose);
-		waiter.thread = Thread.currentThread();
 		awaitClient();
 		long begun = this.lockCalls.nanoTime();
 		Outcome outcome = Outcome.FAILED;
@@ -206,7 +225,7 @@ public final class TicketLocks implements ClusterLocks {
 			StartupWait startup, Function<ClusterLock, ? extends CompletionStage<T>> work) {
 		try {
 			long nanos = Math.max(0, TimeUnit.NANOSECONDS.convert(wait));
-			Waiter waiter = newWaiter(name, nanos, "");
+			Waiter waiter = newWaiter(name, wait, "");
 			return new LockedWork<T>(this.queues, executor, waiter, Duration.ofNanos(nanos), work).start(startup);
 		}
 		catch (NotAppliedException ex) {
@@ -235,14 +254,18 @@ public final class TicketLocks implements ClusterLocks {
 		}
 	}
 
-	private Waiter newWaiter(String name, long waitNanos, String purpose) {
+	private Waiter newWaiter(String name, Duration wait, String purpose) {
 		if (this.elections.containsKey(name)) {
 			this.lockCalls.warnOfMisuse(name,
 					"has the same name as an election in which this instance is a candidate, so the election "
 							+ "leader holds that lock. Use a different name for the lock, or call ClusterLocks.holder "
 							+ "to find the election leader");
 		}
-		return new Waiter(name, (waitNanos == 0) ? Waiter.Kind.NOW : Waiter.Kind.WAITING, purpose);
+		return new Waiter(name, wait.isPositive() ? Waiter.Kind.WAITING : Waiter.Kind.NOW, purpose);
+	}
+
+	private HeldLock.Name nameOf(Waiter waiter) {
+		return new HeldLock.Name(this.lockCalls, waiter.storedName);
 	}
 
 	/**
@@ -262,7 +285,7 @@ public final class TicketLocks implements ClusterLocks {
 				var _ = this.queues.cancel(waiter);
 				throw waiter.notAcquired(this.lockCalls.noAnswer());
 			}
-			if (waiter.nested && waiter.kind == Waiter.Kind.WAITING) {
+			if (!waiter.result.isDone() && (ThreadLocks.holds(nameOf(waiter)) || KeptLocks.holds(nameOf(waiter)))) {
 				this.lockCalls.warnOfMisuse(waiter.name,
 						"was requested by a thread that already holds it. The lock is not reentrant, so the "
 								+ "thread waits for itself unless another thread closes the lock. Pass the acquired "
@@ -356,6 +379,14 @@ public final class TicketLocks implements ClusterLocks {
 		if (this.lockCalls.client.isRunning()) {
 			CompletableFuture.runAsync(this.queues::endAll, this.lockCalls).join();
 		}
+	}
+
+	/**
+	 * Records that the application has destroyed its beans, so that the locks that it has
+	 * left open no longer protect their threads.
+	 */
+	public void applicationClosed() {
+		this.queues.closed = true;
 	}
 
 	/**

@@ -39,17 +39,6 @@ final class Waiter {
 	 */
 	volatile @Nullable Entry holder;
 
-	/**
-	 * The thread that is blocked waiting for the lock, or null if the request is
-	 * asynchronous.
-	 */
-	volatile @Nullable Thread thread;
-
-	/**
-	 * Whether the waiting thread already holds the same lock and has not closed it.
-	 */
-	volatile boolean nested;
-
 	Waiter(String name, Kind kind, String purpose) {
 		this.name = name;
 		this.storedName = Ticket.storedName(name);

@@ -46,6 +46,9 @@
  * lock has been lost for a whole time to live</b>, and never revokes that ticket's lease.
  * The holder needs that time to stop its work.</li>
  * </ol>
+ * <h2>Database transactions</h2> {@code ThreadLocks} knows which locks protect the work
+ * of a thread, {@code KeptLocks} postpones releases until a transaction has completed,
+ * and {@code TransactionWait} ends the deadlocks that this can cause.
  * <h2>Threading</h2> All protocol steps run one at a time on the {@code LockCalls} loop,
  * which never runs user code and never blocks. Blocking callers wait on the futures of
  * their {@code Waiter}. {@code LockedWork} and {@code Election} attach continuations to

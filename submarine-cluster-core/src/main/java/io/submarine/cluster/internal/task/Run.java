@@ -14,6 +14,7 @@ import io.submarine.cluster.internal.protocol.StoredTask;
 import io.submarine.cluster.internal.protocol.TaskKeys;
 import io.submarine.cluster.internal.protocol.TaskResult;
 import io.submarine.cluster.internal.support.caller.CallingThread;
+import io.submarine.cluster.internal.support.concurrent.CallScope;
 import io.submarine.cluster.lock.ClusterLock;
 import io.submarine.cluster.task.TaskContext;
 
@@ -83,7 +84,7 @@ public final class Run implements TaskContext {
 		AutoCloseable outerLock = CallingThread.setLock(this.lock);
 		Object outerTask = CallingThread.setTask(this);
 		try {
-			work.run();
+			CallScope.run(work);
 			end(null);
 		}
 		catch (Throwable ex) {

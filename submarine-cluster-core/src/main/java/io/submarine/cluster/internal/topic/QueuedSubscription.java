@@ -12,6 +12,7 @@ import io.submarine.cluster.internal.protocol.LostNames;
 import io.submarine.cluster.internal.protocol.TopicItem;
 import io.submarine.cluster.internal.protocol.TopicLog;
 import io.submarine.cluster.internal.protocol.TopicLoss;
+import io.submarine.cluster.internal.support.concurrent.CallScope;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -115,7 +116,7 @@ final class QueuedSubscription {
 				if (item == null) {
 					return;
 				}
-				this.listener.accept(item);
+				CallScope.run(() -> this.listener.accept(item));
 			}
 		}
 		finally {

@@ -150,9 +150,9 @@ class TicketLocksTests {
 	@Test
 	void lockClosedByAnotherThreadIsNoLongerTrackedForTheAcquiringThread() {
 		ClusterLock lock = this.a.acquire("x");
-		assertThat(ThreadLocks.acquired()).contains(lock);
+		assertThat(ThreadLocks.all()).contains(lock);
 		assertThat(this.threads.submit(lock::close)).succeedsWithin(LONG);
-		assertThat(ThreadLocks.acquired()).doesNotContain(lock);
+		assertThat(ThreadLocks.all()).doesNotContain(lock);
 	}
 
 	@Test

@@ -37,7 +37,6 @@ import org.springframework.beans.factory.annotation.Autowired;
 import org.springframework.beans.factory.annotation.Qualifier;
 import org.springframework.boot.autoconfigure.EnableAutoConfiguration;
 import org.springframework.boot.test.context.SpringBootTest;
-import org.springframework.boot.test.system.CapturedOutput;
 import org.springframework.context.annotation.Bean;
 import org.springframework.context.annotation.Import;
 import org.springframework.context.annotation.Primary;
@@ -155,14 +154,15 @@ class LostLockTransactionTests extends PostgresTestSupport {
 	}
 
 	@Test
-	void programmaticLockFailsOnlyTheTransactionDuringWhichItWasLost(CapturedOutput output) {
+	void programmaticLockRollsBackTheTransactionsOfItsThreadUntilItIsDetached() {
 		try (ClusterLock lock = this.locks.acquire("programmatic")) {
 			assertRolledBack(() -> this.service.transactional(() -> {
 				write();
 				loseLocks();
 			}));
+			assertWriteIsRolledBack();
+			lock.detach();
 			assertWriteCommits();
-			assertThat(output).contains("A transaction is starting on a thread that acquired " + lock);
 		}
 	}
 

@@ -1,7 +1,8 @@
 package io.submarine.cluster.internal.integration.locking;
 
 import io.submarine.cluster.internal.lock.ThreadLocks;
-import io.submarine.cluster.internal.support.caller.CallingThread;
+import io.submarine.cluster.internal.support.caller.CurrentTransaction;
+import io.submarine.cluster.internal.support.caller.Frame;
 import io.submarine.cluster.lock.ClusterLock;
 
 import org.springframework.util.ClassUtils;
@@ -31,11 +32,20 @@ public final class AcquiredLocks {
 	 * @param lock the lock that the thread has just acquired
 	 */
 	public static void register(ClusterLock lock) {
-		if (CallingThread.isInTransaction()) {
-			CommitCheck.checkBeforeCommit(lock);
-		}
+		protect(lock);
 		if (JPA) {
 			PersistenceContexts.watch(lock);
+		}
+	}
+
+	/**
+	 * Makes the commit of the current transaction, if there is one, depend on a lock.
+	 * @param lock a lock that the thread acquires, reenters or closes
+	 */
+	public static void protect(ClusterLock lock) {
+		Frame frame = CurrentTransaction.frame();
+		if (frame != null) {
+			CommitCheck.protect(frame, lock);
 		}
 	}
 
@@ -46,7 +56,7 @@ public final class AcquiredLocks {
 	 * @return whether the lock is held after the wait
 	 */
 	public static boolean awaitHeld(ClusterLock lock) {
-		if (CallingThread.isInTransaction()) {
+		if (CurrentTransaction.frame() != null) {
 			CommitCheck.limitDoubt(lock);
 		}
 		return ThreadLocks.awaitHeld(lock);

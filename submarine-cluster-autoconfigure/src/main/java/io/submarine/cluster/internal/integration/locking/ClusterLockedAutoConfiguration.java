@@ -2,6 +2,7 @@ package io.submarine.cluster.internal.integration.locking;
 
 import io.submarine.cluster.internal.integration.transaction.TransactionManagers;
 import io.submarine.cluster.internal.support.caller.TransactionObserver;
+import io.submarine.cluster.internal.support.concurrent.CallScope;
 import io.submarine.cluster.lock.ClusterLocked;
 import io.submarine.cluster.lock.ClusterLocks;
 import org.aopalliance.aop.Advice;
@@ -23,10 +24,12 @@ import org.springframework.boot.autoconfigure.condition.ConditionalOnMissingBean
 import org.springframework.boot.autoconfigure.condition.SearchStrategy;
 import org.springframework.context.annotation.Bean;
 import org.springframework.context.annotation.Configuration;
+import org.springframework.context.annotation.Fallback;
 import org.springframework.context.annotation.Import;
 import org.springframework.context.annotation.ImportBeanDefinitionRegistrar;
 import org.springframework.context.annotation.Role;
 import org.springframework.core.Ordered;
+import org.springframework.core.task.TaskDecorator;
 import org.springframework.core.type.AnnotationMetadata;
 
 /**
@@ -88,7 +91,18 @@ final class ClusterLockedAutoConfiguration {
 		@Bean("submarine.commitCheck")
 		@Role(BeanDefinition.ROLE_INFRASTRUCTURE)
 		static TransactionObserver commitCheck() {
-			return new CommitCheckObserver();
+			return new CommitCheck();
+		}
+
+		/**
+		 * Detaches the locks of a task from its pooled thread. Spring Boot combines all
+		 * decorator beans for its executors and schedulers.
+		 */
+		@Bean("submarine.lockDetachingDecorator")
+		@Fallback
+		@Role(BeanDefinition.ROLE_INFRASTRUCTURE)
+		static TaskDecorator lockDetachingDecorator() {
+			return (task) -> () -> CallScope.run(task);
 		}
 
 	}

@@ -21,9 +21,11 @@ import io.submarine.cluster.LockTimeoutException;
 import io.submarine.cluster.NotAppliedException;
 import io.submarine.cluster.NotAppliedException.Reason;
 import io.submarine.cluster.OutcomeUnknownException;
+import io.submarine.cluster.internal.lock.KeptLocks;
 import io.submarine.cluster.internal.lock.ThreadLocks;
-import io.submarine.cluster.internal.support.caller.AfterCompletion;
 import io.submarine.cluster.internal.support.caller.CallingThread;
+import io.submarine.cluster.internal.support.caller.CurrentTransaction;
+import io.submarine.cluster.internal.support.caller.Frame;
 import io.submarine.cluster.internal.support.concurrent.Callbacks;
 import io.submarine.cluster.internal.support.concurrent.Clock;
 import io.submarine.cluster.internal.support.concurrent.Loggers;
@@ -104,15 +106,16 @@ final class LockInterceptor implements MethodInterceptor {
 		Runnable unbindOuter = ThreadLocks.bind(ClusterLock.current().orElse(null));
 		AutoCloseable outer = CallingThread.setLock(hold.lock);
 		try {
-			if (CallingThread.isInTransaction()) {
-				CommitCheck.checkBeforeCommit(hold.lock);
-				AfterCompletion.run(hold.enter()::leave);
+			Frame frame = CurrentTransaction.frame();
+			if (frame != null) {
+				CommitCheck.protect(frame, hold.lock);
+				KeptLocks.keep(frame, hold.lock, hold.enter()::leave);
 			}
 			Object result = invocation.proceed();
 			result = (method.returnsStream && result instanceof Stream<?> lazy) ? DeferredWork.evaluate(lazy) : result;
 			// An open transaction is checked at its commit, and a stage when it
 			// completes.
-			if (!CallingThread.isInTransaction() && !(result instanceof CompletableFuture<?> stage && !stage.isDone())
+			if (frame == null && !(result instanceof CompletableFuture<?> stage && !stage.isDone())
 					&& !ThreadLocks.awaitSettled(hold.lock)) {
 				throw lost(hold.lock);
 			}
@@ -148,6 +151,10 @@ final class LockInterceptor implements MethodInterceptor {
 		if (lock == null) {
 			throw new LockTimeoutException(name, method.timeout, holder(name));
 		}
+		// A transaction or stage can keep the lock, but it protects the thread only
+		// during
+		// the calls.
+		lock.detach();
 		hold = new Hold(owner, lock);
 		this.holds.put(owner, hold);
 		return hold.enter();
@@ -171,7 +178,6 @@ final class LockInterceptor implements MethodInterceptor {
 		if (result instanceof CompletionStage<?> stage && declared.isAssignableFrom(CompletableFuture.class)) {
 			CompletableFuture<@Nullable Object> copy = new CompletableFuture<>();
 			Runnable stageCompleted = hold.addStage();
-			CallingThread.handOver(hold.lock);
 			var _ = stage.whenCompleteAsync(Callbacks.logged((value, failure) -> {
 				boolean held = failure == null && ThreadLocks.awaitSettled(hold.lock);
 				stageCompleted.run();

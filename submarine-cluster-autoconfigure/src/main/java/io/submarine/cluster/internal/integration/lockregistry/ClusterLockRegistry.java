@@ -9,12 +9,16 @@ import java.util.concurrent.locks.Condition;
 import java.util.concurrent.locks.Lock;
 import java.util.concurrent.locks.ReentrantLock;
 
+import io.submarine.cluster.LockTimeoutException;
 import io.submarine.cluster.NotAppliedException;
 import io.submarine.cluster.NotAppliedException.Reason;
+import io.submarine.cluster.internal.integration.locking.AcquiredLocks;
+import io.submarine.cluster.internal.lock.KeptLocks;
 import io.submarine.cluster.internal.lock.LongWaits;
 import io.submarine.cluster.internal.lock.ThreadLocks;
-import io.submarine.cluster.internal.support.caller.AfterCompletion;
-import io.submarine.cluster.internal.support.caller.CallingThread;
+import io.submarine.cluster.internal.lock.TransactionWait;
+import io.submarine.cluster.internal.support.caller.CurrentTransaction;
+import io.submarine.cluster.internal.support.caller.Frame;
 import io.submarine.cluster.internal.support.concurrent.Clock;
 import io.submarine.cluster.internal.support.concurrent.Loop;
 import io.submarine.cluster.internal.support.concurrent.Scheduler;
@@ -89,12 +93,22 @@ class ClusterLockRegistry implements LockRegistry<Lock> {
 
 		@Override
 		public void lock() {
-			tryUninterruptibly(Long.MAX_VALUE);
+			Duration limit = TransactionWait.limit();
+			if (!tryUninterruptibly(limit.toNanos())) {
+				throw timedOut(limit);
+			}
 		}
 
 		@Override
 		public void lockInterruptibly() throws InterruptedException {
-			tryLock(Long.MAX_VALUE, TimeUnit.NANOSECONDS);
+			Duration limit = TransactionWait.limit();
+			if (!tryLock(limit.toNanos(), TimeUnit.NANOSECONDS)) {
+				throw timedOut(limit);
+			}
+		}
+
+		private LockTimeoutException timedOut(Duration limit) {
+			return TransactionWait.timedOut(this.name, limit, null, "tryLock with a timeout");
 		}
 
 		@Override
@@ -103,11 +117,12 @@ class ClusterLockRegistry implements LockRegistry<Lock> {
 		}
 
 		private boolean tryUninterruptibly(long nanos) {
+			long deadline = Clock.SYSTEM.nanoTime() + nanos;
 			boolean interrupted = false;
 			try {
 				while (true) {
 					try {
-						return tryLock(nanos, TimeUnit.NANOSECONDS);
+						return tryLock(deadline - Clock.SYSTEM.nanoTime(), TimeUnit.NANOSECONDS);
 					}
 					catch (InterruptedException ex) {
 						interrupted = true;
@@ -156,9 +171,6 @@ class ClusterLockRegistry implements LockRegistry<Lock> {
 		private boolean lockInCluster(InUse lock, Duration wait) throws InterruptedException {
 			if (lock.held == null) {
 				lock.held = acquire(wait);
-				if (lock.held != null) {
-					ThreadLocks.bindUntilClosed(lock.held);
-				}
 			}
 			else if (!lock.held.isHeld()) {
 				// Throw instead of returning false, because a
@@ -169,6 +181,10 @@ class ClusterLockRegistry implements LockRegistry<Lock> {
 						"Cannot reenter lock '%.400s' because this thread has lost it. Unlock it before acquiring it again."
 							.formatted(this.name),
 						null);
+			}
+			else {
+				ThreadLocks.reenter(lock.held);
+				AcquiredLocks.protect(lock.held);
 			}
 			return lock.held != null;
 		}
@@ -192,11 +208,14 @@ class ClusterLockRegistry implements LockRegistry<Lock> {
 				throw new IllegalMonitorStateException(
 						"Cannot unlock lock '%.400s' because the current thread does not hold it".formatted(this.name));
 			}
-			if (CallingThread.isInTransaction() && lock.held != null && !ThreadLocks.wasLost(lock.held)) {
+			ClusterLock held = Objects.requireNonNull(lock.held);
+			AcquiredLocks.protect(held);
+			Frame frame = CurrentTransaction.frame();
+			if (frame != null && !ThreadLocks.wasLost(held)) {
 				// Keep the local lock too. Another thread could otherwise take it and
 				// wait for this transaction, which would deadlock when it locks again.
 				lock.postponed++;
-				AfterCompletion.run(() -> {
+				KeptLocks.keep(frame, held, () -> {
 					lock.postponed--;
 					release(lock);
 				});

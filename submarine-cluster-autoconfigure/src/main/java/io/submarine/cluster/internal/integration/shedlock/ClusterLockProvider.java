@@ -10,7 +10,6 @@ import java.util.Optional;
 import io.submarine.cluster.ClusterException;
 import io.submarine.cluster.ConditionFailedException;
 import io.submarine.cluster.internal.integration.locking.AcquiredLocks;
-import io.submarine.cluster.internal.lock.ThreadLocks;
 import io.submarine.cluster.internal.protocol.Keys;
 import io.submarine.cluster.internal.support.concurrent.Loggers;
 import io.submarine.cluster.internal.support.concurrent.Loop;
@@ -72,7 +71,6 @@ class ClusterLockProvider implements ExtensibleLockProvider {
 				if (!configuration.getLockAtLeastFor().isZero()) {
 					storeEnd(lock, configuration);
 				}
-				ThreadLocks.bindUntilClosed(lock);
 				locked = Optional.of(new TaskLock(lock, configuration));
 			}
 			return locked;

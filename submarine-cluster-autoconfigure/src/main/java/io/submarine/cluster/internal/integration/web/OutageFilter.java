@@ -3,6 +3,7 @@ package io.submarine.cluster.internal.integration.web;
 import java.io.IOException;
 
 import io.submarine.cluster.internal.support.caller.CallingThread;
+import io.submarine.cluster.internal.support.concurrent.CallScope;
 import jakarta.servlet.Filter;
 import jakarta.servlet.FilterChain;
 import jakarta.servlet.ServletException;
@@ -21,6 +22,7 @@ final class OutageFilter implements Filter {
 	public void doFilter(ServletRequest request, ServletResponse response, FilterChain chain)
 			throws IOException, ServletException {
 		boolean outer = CallingThread.setHandlesRequest(true);
+		long scope = CallScope.begin();
 		try {
 			chain.doFilter(request, response);
 		}
@@ -32,6 +34,7 @@ final class OutageFilter implements Filter {
 			http.sendError(HttpServletResponse.SC_SERVICE_UNAVAILABLE, Outages.TEXT);
 		}
 		finally {
+			CallScope.end(scope);
 			CallingThread.setHandlesRequest(outer);
 		}
 	}

@@ -1,6 +1,7 @@
 package io.submarine.cluster.internal.integration.web;
 
 import io.submarine.cluster.internal.support.caller.CallingThread;
+import io.submarine.cluster.internal.support.concurrent.CallScope;
 import reactor.core.publisher.Mono;
 
 import org.springframework.core.Ordered;
@@ -30,7 +31,7 @@ final class OutageWebFilter implements WebFilter, Ordered {
 		return Mono.<Void>fromDirect((subscriber) -> {
 			boolean outer = CallingThread.setHandlesRequest(true);
 			try {
-				handling.subscribe(subscriber);
+				CallScope.run(() -> handling.subscribe(subscriber));
 			}
 			finally {
 				CallingThread.setHandlesRequest(outer);

@@ -2,8 +2,11 @@ package io.submarine.cluster.internal.integration.locking;
 
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.atomic.AtomicLong;
+import java.util.stream.IntStream;
 
 import io.submarine.cluster.NotAppliedException.Reason;
+import io.submarine.cluster.internal.lock.SettlingLock;
 import io.submarine.cluster.lock.ClusterLock;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -35,7 +38,7 @@ class ClosedInTransactionTests extends LockingTestSupport {
 				status.setRollbackOnly();
 			}
 		});
-		assertThat(isTaken()).isFalse();
+		awaitRelease();
 	}
 
 	@Test
@@ -47,7 +50,7 @@ class ClosedInTransactionTests extends LockingTestSupport {
 			inner.executeWithoutResult((status) -> this.locks.acquire("x").close());
 			assertThat(isTaken()).isTrue();
 		});
-		assertThat(isTaken()).isFalse();
+		awaitRelease();
 	}
 
 	@Test
@@ -58,7 +61,7 @@ class ClosedInTransactionTests extends LockingTestSupport {
 		});
 		assertThat(lock.isHeld()).isTrue();
 		lock.close();
-		assertThat(isTaken()).isFalse();
+		awaitRelease();
 	}
 
 	@Test
@@ -79,7 +82,62 @@ class ClosedInTransactionTests extends LockingTestSupport {
 			assertThat(result).succeedsWithin(LONG);
 			assertThat(isTaken()).isTrue();
 		});
-		assertThat(isTaken()).isFalse();
+		awaitRelease();
+	}
+
+	@Test
+	void threadThatHasPassedALockOnCannotReopenItWhileAnotherThreadsTransactionKeepsIt() {
+		ClusterLock passedOn = this.locks.acquire("x");
+		CompletableFuture<Boolean> closed = new CompletableFuture<>();
+		CompletableFuture<Boolean> checked = new CompletableFuture<>();
+		CompletableFuture<Void> commit = CompletableFuture.runAsync(() -> inTransaction(() -> {
+			passedOn.close();
+			closed.complete(true);
+			checked.join();
+		}), Thread.ofPlatform().daemon()::start);
+		assertThat(closed).succeedsWithin(LONG);
+		ClusterLock again = this.locks.tryAcquire("x", Duration.ZERO);
+		checked.complete(true);
+		assertThat(again).isNull();
+		assertThat(commit).succeedsWithin(LONG);
+	}
+
+	@Test
+	void lostLockIsReplacedIfTheTransactionAcquiresItAgain() {
+		assertThatNotApplied(Reason.LEASE_NOT_FOUND).isThrownBy(() -> inTransaction(() -> {
+			SettlingLock first = (SettlingLock) this.locks.acquire("x");
+			first.giveUp("the test says so");
+			first.close();
+			try (ClusterLock second = this.locks.tryAcquire("x", LONG)) {
+				assertThat(second.token()).isGreaterThan(first.token());
+			}
+		}));
+		awaitRelease();
+	}
+
+	@Test
+	void completionWaitsAtMost250MillisecondsForAllReleasesTogether() {
+		AtomicLong committing = new AtomicLong();
+		CompletableFuture<Boolean> resumed = new CompletableFuture<>();
+		try {
+			inTransaction(() -> {
+				this.service.locked(() -> IntStream.range(0, 40).forEach((i) -> this.locks.acquire("y" + i).close()));
+				this.cluster.loop().execute(resumed::join);
+				committing.set(System.nanoTime());
+			});
+			// The margin is for a busy machine. Separate waits would take ten seconds.
+			assertThat(Duration.ofNanos(System.nanoTime() - committing.get())).isBetween(Duration.ofMillis(250),
+					Duration.ofMillis(250).plusSeconds(4));
+		}
+		finally {
+			resumed.complete(true);
+		}
+		await().until(() -> this.locks.tickets("", false).isEmpty());
+	}
+
+	/** A busy machine can need longer than a transaction waits for its releases. */
+	private void awaitRelease() {
+		await().pollDelay(Duration.ZERO).until(() -> !isTaken());
 	}
 
 	private boolean isTaken() {

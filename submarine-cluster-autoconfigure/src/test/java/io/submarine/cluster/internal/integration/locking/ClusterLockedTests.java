@@ -151,7 +151,7 @@ class ClusterLockedTests {
 			assertThat(this.orders.locked(7, ClusterLock::current).orElseThrow().token()).isEqualTo(token);
 		});
 		assertThat(this.transactions.ends).containsExactly("commit under the lock");
-		assertThat(isHeld("orders/7")).isFalse();
+		await().until(() -> !isHeld("orders/7"));
 		assertThat(output).doesNotContain("Lock '");
 	}
 
@@ -202,7 +202,7 @@ class ClusterLockedTests {
 		new TransactionTemplate(this.transactions)
 			.executeWithoutResult((status) -> this.locks.acquire("orders/7").close());
 		assertThat(this.transactions.ends).containsExactly("commit under the lock");
-		assertThat(isHeld("orders/7")).isFalse();
+		await().until(() -> !isHeld("orders/7"));
 	}
 
 	@Test

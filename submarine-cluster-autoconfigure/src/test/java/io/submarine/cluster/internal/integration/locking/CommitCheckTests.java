@@ -2,6 +2,7 @@ package io.submarine.cluster.internal.integration.locking;
 
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.atomic.AtomicReference;
 
 import io.submarine.cluster.NotAppliedException.Reason;
 import io.submarine.cluster.OutcomeUnknownException;
@@ -13,12 +14,15 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 import org.springframework.jdbc.core.simple.JdbcClient;
 import org.springframework.jdbc.support.JdbcTransactionManager;
+import org.springframework.transaction.TransactionDefinition;
 import org.springframework.transaction.support.TransactionSynchronization;
 import org.springframework.transaction.support.TransactionSynchronizationManager;
+import org.springframework.transaction.support.TransactionTemplate;
 
 import static io.submarine.cluster.NotApplied.assertThatNotApplied;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
+import static org.assertj.core.api.Assertions.assertThatNoException;
 
 class CommitCheckTests extends LockingTestSupport {
 
@@ -95,12 +99,82 @@ class CommitCheckTests extends LockingTestSupport {
 
 	@ParameterizedTest
 	@ValueSource(ints = { JdbcTransactionManager.SYNCHRONIZATION_ALWAYS, JdbcTransactionManager.SYNCHRONIZATION_NEVER })
-	void transactionCommitsIfItStartsAfterAManuallyAcquiredLockWasLost(int synchronization) {
+	void transactionRollsBackIfItStartsUnderALostLock(int synchronization) {
 		this.manager.setTransactionSynchronization(synchronization);
 		withAcquiredLock(() -> {
 			this.cluster.loseLocks();
-			inTransaction(this::write);
+			assertRolledBack(this::write);
 		});
+		assertCommits();
+	}
+
+	@Test
+	void detachedLockProtectsOnlyTheTransactionsInWhichItIsAcquiredOrClosed() {
+		AtomicReference<ClusterLock> stored = new AtomicReference<>();
+		assertRolledBack(() -> {
+			stored.set(this.locks.acquire("x"));
+			stored.get().detach();
+			this.cluster.loseLocks();
+		});
+		assertThatNoException().isThrownBy(() -> inTransaction(this::rows));
+		assertRolledBack(stored.get()::close);
+		assertCommits();
+	}
+
+	@Test
+	void lockThatAnotherThreadDetachesRemainsHeld() {
+		try (ClusterLock lock = this.locks.acquire("x")) {
+			CompletableFuture.runAsync(lock::detach).join();
+			assertThat(lock.isHeld()).isTrue();
+			this.cluster.loseLocks();
+			assertCommits();
+		}
+	}
+
+	@Test
+	void lockOfALockedMethodCannotBeDetached() {
+		assertThatExceptionOfType(OutcomeUnknownException.class).isThrownBy(() -> this.service.locked(() -> {
+			ClusterLock.current().orElseThrow().detach();
+			this.cluster.loseLocks();
+			assertRolledBack(this::write);
+		}));
+	}
+
+	@Test
+	void transactionRollsBackIfAnotherThreadClosesItsLostLock() {
+		ClusterLock lock = this.locks.acquire("x");
+		assertRolledBack(() -> {
+			this.cluster.loseLocks();
+			CompletableFuture.runAsync(lock::close).join();
+		});
+	}
+
+	@Test
+	void independentTransactionCommitsAfterTheLockedMethodHasReturned() {
+		TransactionTemplate audit = new TransactionTemplate(this.manager);
+		audit.setPropagationBehavior(TransactionDefinition.PROPAGATION_REQUIRES_NEW);
+		assertThatNotApplied(Reason.LEASE_NOT_FOUND).isThrownBy(() -> inTransaction(() -> {
+			this.service.locked(this::write);
+			this.cluster.loseLocks();
+			audit.executeWithoutResult((status) -> write());
+		}));
+		assertThat(rows()).isOne();
+	}
+
+	@Test
+	void managerThatIsNotABeanChecksALockThatIsClosedInItsTransaction() {
+		ClusterLock lock = this.locks.acquire("x");
+		TransactionTemplate unknown = new TransactionTemplate(new JdbcTransactionManager(this.database));
+		assertThatNotApplied(Reason.LEASE_NOT_FOUND).isThrownBy(() -> unknown.executeWithoutResult((status) -> {
+			write();
+			lock.close();
+			this.cluster.loseLocks();
+		}));
+		assertThat(rows()).isZero();
+	}
+
+	private void assertCommits() {
+		inTransaction(this::write);
 		assertThat(rows()).isOne();
 	}
 

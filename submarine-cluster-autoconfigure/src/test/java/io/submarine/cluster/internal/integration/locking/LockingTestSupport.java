@@ -40,6 +40,7 @@ abstract class LockingTestSupport {
 	@BeforeEach
 	void start() {
 		this.locks.onAcquired(AcquiredLocks::register);
+		this.locks.onClosing(AcquiredLocks::protect);
 		this.context.registerBean(ClusterLocks.class, () -> this.locks);
 		this.context.registerBean(JdbcTransactionManager.class, () -> this.manager);
 		this.context.register(Service.class, ClusterLockedAutoConfiguration.class);
@@ -50,6 +51,7 @@ abstract class LockingTestSupport {
 	@AfterEach
 	void stop() {
 		this.context.close();
+		this.locks.applicationClosed();
 		this.database.shutdown();
 		this.cluster.close();
 	}

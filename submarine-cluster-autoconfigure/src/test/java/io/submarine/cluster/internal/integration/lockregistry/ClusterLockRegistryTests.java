@@ -8,7 +8,9 @@ import java.util.concurrent.FutureTask;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.Lock;
 
+import io.submarine.cluster.internal.lock.ThreadLocks;
 import io.submarine.cluster.internal.lock.TicketLocks;
+import io.submarine.cluster.internal.support.concurrent.CallScope;
 import io.submarine.cluster.lock.ClusterLock;
 import io.submarine.cluster.lock.ClusterLocks;
 import io.submarine.cluster.testing.InBothModes;
@@ -67,7 +69,7 @@ class ClusterLockRegistryTests {
 	}
 
 	@Test
-	void lockThatIsUnlockedInsideATransactionIsHeldUntilTheCommit() {
+	void lockThatIsUnlockedInsideATransactionIsHeldUntilTheCommit() throws InterruptedException {
 		Lock lock = registry().obtain("x");
 		Lock elsewhere = registry().obtain("x");
 		new TransactionTemplate(new JdbcTransactionManager(new DriverManagerDataSource("jdbc:h2:mem:")))
@@ -82,8 +84,19 @@ class ClusterLockRegistryTests {
 				}
 				assertThatExceptionOfType(IllegalMonitorStateException.class).isThrownBy(lock::unlock);
 			});
-		assertThat(elsewhere.tryLock()).isTrue();
+		assertThat(elsewhere.tryLock(30, TimeUnit.SECONDS)).isTrue();
 		elsewhere.unlock();
+	}
+
+	@Test
+	void lockThatARunHasKeptProtectsALaterRunOnlyAfterItIsReentered() {
+		Lock lock = registry().obtain("x");
+		CallScope.run(lock::lock);
+		assertThat(ThreadLocks.all()).isEmpty();
+		assertThat(lock.tryLock()).isTrue();
+		assertThat(ThreadLocks.all()).hasSize(1);
+		CallScope.run(lock::lock);
+		assertThat(ThreadLocks.all()).hasSize(1);
 	}
 
 	@Test

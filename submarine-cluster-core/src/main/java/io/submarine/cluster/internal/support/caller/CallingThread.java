@@ -1,9 +1,5 @@
 package io.submarine.cluster.internal.support.caller;
 
-import java.util.Collections;
-import java.util.Set;
-import java.util.WeakHashMap;
-
 import org.jspecify.annotations.Nullable;
 import reactor.core.scheduler.Schedulers;
 
@@ -31,9 +27,6 @@ public final class CallingThread {
 	private static final ThreadLocal<@Nullable Object> TASK = new ThreadLocal<>();
 
 	private static final ThreadLocal<Boolean> REQUEST = new ThreadLocal<>();
-
-	private static final Set<AutoCloseable> HANDED_OVER = Collections
-		.synchronizedSet(Collections.newSetFromMap(new WeakHashMap<>()));
 
 	private CallingThread() {
 	}
@@ -91,18 +84,6 @@ public final class CallingThread {
 			REQUEST.remove();
 		}
 		return before;
-	}
-
-	/**
-	 * Records that a lock acquired by the current thread will be closed by another
-	 * thread.
-	 */
-	public static void handOver(AutoCloseable lock) {
-		HANDED_OVER.add(lock);
-	}
-
-	public static boolean isHandedOver(AutoCloseable lock) {
-		return HANDED_OVER.contains(lock);
 	}
 
 	/**

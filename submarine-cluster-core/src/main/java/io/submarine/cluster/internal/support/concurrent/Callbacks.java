@@ -69,13 +69,14 @@ public final class Callbacks {
 	}
 
 	/**
-	 * Runs a task, and passes anything that it throws to a handler.
+	 * Runs a task in a {@link CallScope}, and passes anything that it throws to a
+	 * handler.
 	 * @param task the task, which is typically application code
 	 * @param onFailure receives the exception or error
 	 */
 	public static void guard(Runnable task, Consumer<Throwable> onFailure) {
 		try {
-			task.run();
+			CallScope.run(task);
 		}
 		catch (Throwable ex) {
 			onFailure.accept(ex);

@@ -224,7 +224,7 @@ final class ElasticPool implements Pool {
 		private void work() {
 			for (Runnable task = next(); task != null; task = next()) {
 				try {
-					task.run();
+					CallScope.run(task);
 				}
 				catch (Throwable ex) {
 					tryToLog(ex);

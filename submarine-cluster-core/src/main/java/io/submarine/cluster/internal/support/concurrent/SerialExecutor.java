@@ -74,7 +74,7 @@ public final class SerialExecutor implements Executor {
 		}
 		if (task != null) {
 			try {
-				task.run();
+				CallScope.run(task);
 			}
 			finally {
 				submitNext();
