@@ -28,19 +28,22 @@ public interface ClusterTopics {
 	 * retried for ten seconds, or until newer messages fill the buffer.
 	 * <p>
 	 * Inside a Spring-managed database transaction, the message is serialized
-	 * immediately, published after the commit, and discarded after a rollback. A reactive
-	 * transaction cannot be detected, so reactive code must use {@link #immediately()} if
-	 * the application has a reactive transaction manager.
+	 * immediately, published after the commit, and discarded after a rollback. In the
+	 * callbacks after a commit or rollback, the message is published at once.
+	 * <p>
+	 * On a non-blocking thread of Reactor, the message waits until all reactive
+	 * transactions that are open have ended, at most for
+	 * {@code submarine.cluster.operation-timeout}. It is then published <em>even after a
+	 * rollback</em>. Later messages of this instance wait behind it.
 	 * @param topic the topic name, which has 1 to 255 characters other than U+0000 and
 	 * does not start with {@code _cluster/}
 	 * @param message the message, which is serialized like a value of the key-value
 	 * store. A {@code byte[]} is sent unchanged
 	 * @throws IllegalArgumentException if the topic name is invalid
 	 * @throws io.submarine.cluster.NotAppliedException if the message cannot be
-	 * serialized or the call may be part of a reactive transaction
-	 * ({@code INVALID_REQUEST}), if it exceeds 4 MB or a quarter of
-	 * {@code submarine.cluster.topics.buffer-size} or the limit for one database
-	 * transaction ({@code LIMIT_EXCEEDED}), or if this instance has been stopped
+	 * serialized ({@code INVALID_REQUEST}), if it exceeds 4 MB or a quarter of
+	 * {@code submarine.cluster.topics.buffer-size} or the limit for messages that wait
+	 * for transactions ({@code LIMIT_EXCEEDED}), or if this instance has been stopped
 	 * ({@code SERVER_UNAVAILABLE}). No subscriber receives the message in these cases
 	 */
 	void publish(String topic, Object message);
@@ -62,8 +65,8 @@ public interface ClusterTopics {
 	<T> TopicSubscription subscribe(String topic, Class<T> type, TopicListener<T> listener);
 
 	/**
-	 * Returns a variant that does not wait for the commit of a database transaction, for
-	 * example to report the progress of that transaction.
+	 * Returns a variant that does not wait for any transaction, for example to report the
+	 * progress of that transaction. Its messages can overtake waiting messages.
 	 * @return a view of the same topics that ignores transactions
 	 */
 	ClusterTopics immediately();

@@ -20,9 +20,6 @@ import io.submarine.cluster.internal.protocol.LostNames;
 import io.submarine.cluster.internal.protocol.TopicItem;
 import io.submarine.cluster.internal.protocol.TopicLog;
 import io.submarine.cluster.internal.protocol.TopicLoss;
-import io.submarine.cluster.internal.support.caller.AfterCommit;
-import io.submarine.cluster.internal.support.caller.CallingThread;
-import io.submarine.cluster.internal.support.caller.ReactiveTransactions;
 import io.submarine.cluster.internal.support.concurrent.Callbacks;
 import io.submarine.cluster.internal.support.concurrent.LogLimiter;
 import io.submarine.cluster.internal.support.concurrent.Loggers;
@@ -65,6 +62,8 @@ public final class Topics implements ClusterTopics, TopicTransport.Observer {
 
 	private final TopicReceiver receiver;
 
+	private final PostponedMessages postponed;
+
 	private final CompletableFuture<@Nullable Void> firstUse = new CompletableFuture<>();
 
 	private final LongAdder delivered = new LongAdder();
@@ -96,12 +95,20 @@ public final class Topics implements ClusterTopics, TopicTransport.Observer {
 	@GuardedBy("log")
 	private boolean stopped;
 
+	/** Creates topics with the default operation timeout. */
+	public Topics(long bufferBytes, MetadataSerializer serializer, Scheduler scheduler, Executor executor) {
+		this(bufferBytes, serializer, scheduler, executor, Duration.ofSeconds(5));
+	}
+
 	/**
 	 * Creates the topics, which buffer messages until the client has started.
 	 * @param executor runs the application's listeners, and must not run them on the
 	 * calling thread
+	 * @param timeout how long a message waits for reactive transactions
 	 */
-	public Topics(long bufferBytes, MetadataSerializer serializer, Scheduler scheduler, Executor executor) {
+	public Topics(long bufferBytes, MetadataSerializer serializer, Scheduler scheduler, Executor executor,
+			Duration timeout) {
+		this.postponed = new PostponedMessages(scheduler, executor, timeout);
 		this.bufferBytes = bufferBytes;
 		this.serializer = serializer;
 		this.scheduler = scheduler;
@@ -130,22 +137,10 @@ public final class Topics implements ClusterTopics, TopicTransport.Observer {
 	public void publish(String topic, Object message) {
 		ByteString payload = serialize(topic, message);
 		String type = MessageTypes.describe(message);
-		if (CallingThread.isInTransaction()) {
-			if (!AfterCommit.run("publish a message to topic '" + topic + "'", payload.size(),
-					() -> append(topic, "", type, payload, true))) {
-				throw new NotAppliedException(Reason.LIMIT_EXCEEDED,
-						"The message for topic '%s' was not published because %s".formatted(topic, AfterCommit.FULL),
-						null);
-			}
-			return;
+		Runnable send = () -> append(topic, "", type, payload, true);
+		if (!this.postponed.postpone(topic, payload.size(), send)) {
+			send.run();
 		}
-		if (ReactiveTransactions.mayIncludeCaller()) {
-			throw new NotAppliedException(Reason.INVALID_REQUEST,
-					"The message for topic '%s' was not published because %s".formatted(topic,
-							ReactiveTransactions.REFUSAL),
-					null);
-		}
-		append(topic, "", type, payload, true);
 	}
 
 	private ByteString serialize(String topic, Object message) {
@@ -377,6 +372,7 @@ public final class Topics implements ClusterTopics, TopicTransport.Observer {
 
 	@Override
 	public void stopping() {
+		this.postponed.flush();
 		synchronized (this.log) {
 			this.stopped = true;
 			this.transport = null;

@@ -24,6 +24,7 @@ import io.submarine.cluster.ClusterMember;
 import io.submarine.cluster.event.ClusterEventPublisher;
 import io.submarine.cluster.internal.lock.ThreadLocks;
 import io.submarine.cluster.internal.support.caller.ReactiveTransactions;
+import io.submarine.cluster.internal.support.caller.SpringTransactions;
 import io.submarine.cluster.lock.ClusterLock;
 import io.submarine.cluster.lock.ClusterLocks;
 import io.submarine.cluster.member.MemberEvent;
@@ -58,11 +59,14 @@ import org.springframework.context.ConfigurableApplicationContext;
 import org.springframework.context.annotation.Bean;
 import org.springframework.context.annotation.DependsOn;
 import org.springframework.context.annotation.Primary;
+import org.springframework.jdbc.datasource.DriverManagerDataSource;
+import org.springframework.jdbc.support.JdbcTransactionManager;
 import org.springframework.transaction.TransactionExecution;
 import org.springframework.transaction.support.SimpleTransactionStatus;
 import org.springframework.transaction.support.TransactionSynchronization;
 import org.springframework.transaction.support.TransactionSynchronizationManager;
 import org.springframework.transaction.support.TransactionSynchronizationUtils;
+import org.springframework.transaction.support.TransactionTemplate;
 
 import static io.submarine.cluster.testing.Instances.await;
 import static org.assertj.core.api.Assertions.assertThat;
@@ -330,6 +334,18 @@ class SharedCacheTests {
 			TransactionSynchronizationManager.clear();
 		}
 		assertThat(b.keys("prices")).isEmpty();
+	}
+
+	@Test
+	void transactionAwareCacheIsCheckedAgainAfterItHasAppliedACommit() {
+		Instance a = start(Transactional.class);
+		JdbcTransactionManager manager = new JdbcTransactionManager(new DriverManagerDataSource("jdbc:h2:mem:"));
+		SpringTransactions.observe(manager, List.of());
+		new TransactionTemplate(manager).executeWithoutResult((status) -> {
+			Stream.of("tea", "milk").forEach((key) -> a.prices().find(key, () -> 1));
+			CompletableFuture.runAsync(() -> a.prices().remove("tea"), Thread.ofPlatform()::start).join();
+		});
+		assertThat(a.keys("prices")).containsOnly("milk");
 	}
 
 	@Test

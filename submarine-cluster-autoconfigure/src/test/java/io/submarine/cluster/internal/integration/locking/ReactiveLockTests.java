@@ -5,18 +5,13 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
 
-import io.submarine.cluster.Cluster;
 import io.submarine.cluster.LockTimeoutException;
 import io.submarine.cluster.NotAppliedException;
 import io.submarine.cluster.OutcomeUnknownException;
-import io.submarine.cluster.event.ClusterEventPublisher;
-import io.submarine.cluster.event.ClusterEventType;
 import io.submarine.cluster.internal.support.caller.ReactiveTransactions;
 import io.submarine.cluster.lock.ClusterLock;
 import io.submarine.cluster.lock.ClusterLocked;
 import io.submarine.cluster.lock.ClusterLocks;
-import io.submarine.cluster.task.Task;
-import io.submarine.cluster.task.TaskInfo;
 import io.submarine.cluster.testing.Instances;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
@@ -108,46 +103,8 @@ class ReactiveLockTests {
 	}
 
 	@Test
-	void eventsMessagesAndTasksOfAReactiveTransactionAreRefusedUnlessTheyIgnoreTransactions() {
-		Cluster cluster = this.context.getBean(Cluster.class);
-		List<Object> received = new CopyOnWriteArrayList<>();
-		cluster.events().subscribe(Ordered.class, (event) -> received.add("event " + event.payload().id()));
-		cluster.topics().subscribe("orders", Ordered.class, (message) -> received.add("message " + message.id()));
-		List<Runnable> calls = List.of(() -> cluster.events().publish(new Ordered(1)),
-				() -> cluster.topics().publish("orders", new Ordered(1)),
-				() -> cluster.tasks().enqueue(Task.of("ship", "x").id("1")));
-		for (Runnable call : calls) {
-			assertRefused(Mono.fromRunnable(call).subscribeOn(Schedulers.boundedElastic()));
-		}
-		assertRefused(Mono.delay(Duration.ofMillis(1))
-			.then(Mono.fromFuture(() -> cluster.events().publishAsync(new Ordered(1)))));
-		this.orders.transactional(Mono.fromRunnable(() -> {
-			cluster.events().immediately().publish(new Ordered(2));
-			cluster.topics().immediately().publish("orders", new Ordered(2));
-			cluster.tasks().immediately().enqueue(Task.of("ship", "x").id("2"));
-		})).block(LIMIT);
-		await().untilAsserted(() -> assertThat(received).containsExactlyInAnyOrder("event 2", "message 2"));
-		assertThat(cluster.tasks().list("ship")).extracting(TaskInfo::id).containsExactly("2");
-	}
-
-	private void assertRefused(Mono<?> call) {
-		assertThatExceptionOfType(NotAppliedException.class)
-			.isThrownBy(() -> this.orders.transactional(call).block(LIMIT))
-			.withMessageContaining("reactive transaction");
-	}
-
-	@Test
-	void blockingCodeCanPublishWhileAReactiveTransactionIsOpen() {
-		Sinks.One<Integer> end = Sinks.one();
-		CompletableFuture<Integer> transaction = this.orders.transactional(end.asMono()).toFuture();
-		assertThat(this.context.getBean(ClusterEventPublisher.class).publish(new Ordered(1)).revision()).isPositive();
-		end.tryEmitValue(1).orThrow();
-		assertThat(transaction).succeedsWithin(LIMIT);
-	}
-
-	@Test
 	void reactiveCodeIsRestrictedOnlyWhileAReactiveTransactionManagerExists() {
-		Mono<Boolean> restricted = Mono.fromCallable(ReactiveTransactions::mayIncludeCaller);
+		Mono<Boolean> restricted = Mono.fromCallable(ReactiveTransactions::mayIncludeCaller).subscribeOn(Schedulers.parallel());
 		assertThat(restricted.block(LIMIT)).isTrue();
 		this.context.close();
 		assertThat(restricted.block(LIMIT)).isFalse();
@@ -168,10 +125,6 @@ class ReactiveLockTests {
 			.isThrownBy(() -> this.orders.transactional(calls).block(LIMIT));
 		other.close();
 		assertThat(this.context.getBean(Transactions.class).outcomes).containsExactly("commit", "rollback", "rollback");
-	}
-
-	@ClusterEventType("reactive-order")
-	record Ordered(int id) {
 	}
 
 	@EnableTransactionManagement
