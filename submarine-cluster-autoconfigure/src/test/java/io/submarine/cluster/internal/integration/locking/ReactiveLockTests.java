@@ -104,7 +104,8 @@ class ReactiveLockTests {
 
 	@Test
 	void reactiveCodeIsRestrictedOnlyWhileAReactiveTransactionManagerExists() {
-		Mono<Boolean> restricted = Mono.fromCallable(ReactiveTransactions::mayIncludeCaller).subscribeOn(Schedulers.parallel());
+		Mono<Boolean> restricted = Mono.fromCallable(ReactiveTransactions::mayIncludeCaller)
+			.subscribeOn(Schedulers.parallel());
 		assertThat(restricted.block(LIMIT)).isTrue();
 		this.context.close();
 		assertThat(restricted.block(LIMIT)).isFalse();
