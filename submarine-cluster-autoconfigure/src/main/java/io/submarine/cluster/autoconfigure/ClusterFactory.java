@@ -371,7 +371,7 @@ final class ClusterFactory implements BeanFactoryInitializer<ListableBeanFactory
 		@Override
 		public Topics topics(ClusterClient client) {
 			return new Topics(this.settings.properties().topics().bufferSize().toBytes(), this.factory.serializer,
-					client.scheduler(), client.watchers());
+					client.scheduler(), client.watchers(), this.settings.properties().operationTimeout());
 		}
 
 		@Override
