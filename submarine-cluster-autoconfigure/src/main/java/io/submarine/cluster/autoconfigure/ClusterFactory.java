@@ -25,11 +25,11 @@ import io.submarine.cluster.internal.check.SupportedLibraries;
 import io.submarine.cluster.internal.client.ClusterClient;
 import io.submarine.cluster.internal.event.ClusterEventListeners;
 import io.submarine.cluster.internal.event.ClusterEventTemplate;
-import io.submarine.cluster.internal.event.Outbox;
 import io.submarine.cluster.internal.instance.ClusterInstance;
 import io.submarine.cluster.internal.instance.OwnNameCheck;
 import io.submarine.cluster.internal.instance.ProcessRole;
 import io.submarine.cluster.internal.integration.locking.AcquiredLocks;
+import io.submarine.cluster.internal.outbox.Outboxes;
 import io.submarine.cluster.internal.properties.ClusterName;
 import io.submarine.cluster.internal.properties.ClusterProperties;
 import io.submarine.cluster.internal.properties.ClusterProperties.Role;
@@ -347,8 +347,8 @@ final class ClusterFactory implements BeanFactoryInitializer<ListableBeanFactory
 		}
 
 		@Override
-		public TaskTemplate tasks(TaskEngine engine, Supplier<@Nullable Outbox> outbox) {
-			return new TaskTemplate(engine, this.factory.serializer, this.factory.observations, outbox);
+		public TaskTemplate tasks(TaskEngine engine, Outboxes outboxes) {
+			return new TaskTemplate(engine, this.factory.serializer, this.factory.observations, outboxes);
 		}
 
 		@Override

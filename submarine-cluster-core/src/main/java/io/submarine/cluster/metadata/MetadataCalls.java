@@ -1,6 +1,7 @@
 package io.submarine.cluster.metadata;
 
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
 import java.util.Objects;
@@ -43,12 +44,15 @@ import io.submarine.cluster.internal.protocol.QueryReply;
 import io.submarine.cluster.internal.protocol.RangeQuery;
 import io.submarine.cluster.internal.protocol.Reply;
 import io.submarine.cluster.internal.protocol.RequestLimits;
+import io.submarine.cluster.internal.protocol.TaskEdit;
+import io.submarine.cluster.internal.protocol.TransactionOrBuilder;
 import io.submarine.cluster.internal.support.concurrent.Callbacks;
 import io.submarine.cluster.internal.support.concurrent.LogLimiter;
 import io.submarine.cluster.internal.support.concurrent.Loggers;
 import io.submarine.cluster.metadata.Transaction.KeyCondition;
 import io.submarine.cluster.metadata.Transaction.Step;
 import io.submarine.cluster.metadata.WriteOptions.Life;
+import io.submarine.cluster.task.Task;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 
@@ -482,8 +486,9 @@ final class MetadataCalls {
 		}
 		long deadline = nanoTime() + this.timeout.toNanos();
 		ReplacedValues replaced = new ReplacedValues(this, what, transaction);
-		CompletableFuture<Boolean> read = replaced.whenRead();
-		if (read.isDone()) {
+		CompletableFuture<?> read = CompletableFuture.allOf(replaced.whenRead(),
+				this.client.precedence().afterTasks(namedTasks(transaction, command)));
+		if (read.isDone() && !read.isCompletedExceptionally()) {
 			return send(what, replaced.mergeInto(command), conditions, throwIfUnmet);
 		}
 		ReplyReader<?, ReplyReader<?, AppliedTransaction>> sent = ReplyReader.ofWrite(what, read,
@@ -535,6 +540,18 @@ final class MetadataCalls {
 				.setPublish(this.client.eventEncoder().encode(Objects.requireNonNull(step.value()), step.key()));
 		}
 		return operation.build();
+	}
+
+	/** Returns the tasks for which a database transaction may have committed rows. */
+	private static List<TaskEdit> namedTasks(Transaction transaction, TransactionOrBuilder command) {
+		List<TaskEdit> named = new ArrayList<>(0);
+		for (int i = 0; i < transaction.thenSteps.size(); i++) {
+			if (command.getSuccess(i).hasTaskEdit() && transaction.thenSteps.get(i).value() instanceof Task task
+					&& (task.id() != null || task.group() != null)) {
+				named.add(command.getSuccess(i).getTaskEdit());
+			}
+		}
+		return named;
 	}
 
 	private Put.Builder put(String what, Step step) {

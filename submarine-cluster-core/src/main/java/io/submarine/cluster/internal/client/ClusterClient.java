@@ -299,6 +299,12 @@ public interface ClusterClient extends AutoCloseable {
 	Function<Object, TaskEdit> taskEncoder();
 
 	/**
+	 * Returns the rules by which direct calls follow committed database transactions.
+	 * @return the same object for each call
+	 */
+	Precedence precedence();
+
+	/**
 	 * Returns the server that runs in this process, whose state can be read directly.
 	 * @return the local server, or {@code null} if this instance has no server, or if the
 	 * client is using other servers because the local server is still starting or is not

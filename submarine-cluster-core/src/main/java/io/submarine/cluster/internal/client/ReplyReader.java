@@ -149,7 +149,7 @@ public final class ReplyReader<P, R> {
 			try {
 				stopObservation();
 				if (failure != null) {
-					result.completeExceptionally(failure);
+					result.completeExceptionally(Callbacks.unwrap(failure));
 				}
 				else {
 					result.complete(this.reader.apply(value));

@@ -16,6 +16,8 @@ import java.util.function.BooleanSupplier;
 import java.util.function.Function;
 import java.util.function.Supplier;
 
+import com.google.common.base.Preconditions;
+import com.google.errorprone.annotations.concurrent.GuardedBy;
 import io.submarine.cluster.ClusterView;
 import io.submarine.cluster.NotAppliedException;
 import io.submarine.cluster.NotAppliedException.Reason;
@@ -44,10 +46,7 @@ import io.submarine.cluster.internal.protocol.TaskEdit;
 import io.submarine.cluster.internal.stats.RetryQueueView;
 import io.submarine.cluster.internal.support.concurrent.Pool;
 import io.submarine.cluster.internal.support.concurrent.Scheduler;
-import com.google.common.base.Preconditions;
 import org.jspecify.annotations.Nullable;
-
-import com.google.errorprone.annotations.concurrent.GuardedBy;
 
 /**
  * The default {@link ClusterClient} implementation. It normally keeps one connection to
@@ -90,6 +89,8 @@ public final class RoutedClusterClient implements ClusterClient {
 	private final StaleEntries staleEntries = new StaleEntries();
 
 	private final Pool ownTasks;
+
+	private final Precedence precedence;
 
 	private final ClusterViews views;
 
@@ -147,6 +148,7 @@ public final class RoutedClusterClient implements ClusterClient {
 		}
 		this.watchers = scheduler.newPool("cluster-watch-" + settings.cluster(), settings.callbackThreads());
 		this.ownTasks = scheduler.newPool("cluster-task-" + settings.cluster(), 1);
+		this.precedence = new Precedence(scheduler, this.ownTasks, settings.operationTimeout());
 		this.views = new ClusterViews(settings, local, scheduler.clock(), callbacks(CallbackPool.SERVICE));
 		this.dataSets = new DataSetChoice(settings.displayName(), settings.servers().size());
 	}
@@ -442,6 +444,11 @@ public final class RoutedClusterClient implements ClusterClient {
 	@Override
 	public Function<Object, TaskEdit> taskEncoder() {
 		return Objects.requireNonNull(this.taskEncoder, "This cluster client does not support tasks");
+	}
+
+	@Override
+	public Precedence precedence() {
+		return this.precedence;
 	}
 
 	@Override

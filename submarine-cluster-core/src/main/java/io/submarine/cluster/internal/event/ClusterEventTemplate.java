@@ -3,10 +3,8 @@ package io.submarine.cluster.internal.event;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Collection;
-import java.util.List;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.function.Supplier;
 
 import io.micrometer.observation.ObservationRegistry;
@@ -24,12 +22,13 @@ import io.submarine.cluster.internal.client.ReplyReader;
 import io.submarine.cluster.internal.client.feed.EventMessage;
 import io.submarine.cluster.internal.client.feed.FeedFilter;
 import io.submarine.cluster.internal.client.observation.ObservedClient;
+import io.submarine.cluster.internal.outbox.Outboxes;
+import io.submarine.cluster.internal.outbox.TransactionRows;
 import io.submarine.cluster.internal.protocol.Command;
 import io.submarine.cluster.internal.protocol.Keys;
 import io.submarine.cluster.internal.protocol.LocalServer;
-import io.submarine.cluster.internal.protocol.Operation;
-import io.submarine.cluster.internal.support.caller.CallingThread;
-import io.submarine.cluster.internal.support.caller.ReactiveTransactions;
+import io.submarine.cluster.internal.support.caller.CurrentTransaction;
+import io.submarine.cluster.internal.support.caller.Frame;
 import io.submarine.cluster.metadata.Watch;
 import io.submarine.cluster.metadata.WatchListener;
 import io.submarine.cluster.metadata.WatchOptions;
@@ -68,7 +67,7 @@ public final class ClusterEventTemplate implements ClusterEventPublisher {
 
 	private final DeferredEvents deferred;
 
-	private final List<Outbox> outboxes = new CopyOnWriteArrayList<>();
+	private final Outboxes outboxes;
 
 	private volatile long maxDeferredBytes = Long.MAX_VALUE;
 
@@ -101,7 +100,8 @@ public final class ClusterEventTemplate implements ClusterEventPublisher {
 		this.memberKind = memberKind;
 		this.directory = directory;
 		this.settings = settings;
-		this.deferred = new DeferredEvents(this);
+		this.outboxes = new Outboxes(client, settings.timeout());
+		this.deferred = new DeferredEvents(client, settings.timeout(), this.outboxes.inMemory());
 		client.encodeEventsWith((event, target) -> encode(event, target).toPublish());
 	}
 
@@ -119,7 +119,7 @@ public final class ClusterEventTemplate implements ClusterEventPublisher {
 		boolean deferred = transactional && mustDefer();
 		this.client.startupWait().await(false);
 		EventMessage message = encode(event, target);
-		return deferred ? defer(message, true) : publish(message);
+		return deferred ? defer(message) : publish(message);
 	}
 
 	@Override
@@ -137,50 +137,43 @@ public final class ClusterEventTemplate implements ClusterEventPublisher {
 		return this.immediate;
 	}
 
-	private static boolean mustDefer() {
-		if (CallingThread.isInTransaction()) {
-			return true;
-		}
-		if (ReactiveTransactions.mayIncludeCaller()) {
-			throw new NotAppliedException(NotAppliedException.Reason.INVALID_REQUEST,
-					"The event was not published because " + ReactiveTransactions.REFUSAL, null);
-		}
-		return false;
+	private boolean mustDefer() {
+		return CurrentTransaction.frame() != null || this.deferred.followsReactiveTransactions();
 	}
 
-	private PublishedEvent defer(EventMessage message, boolean blocking) {
+	private PublishedEvent defer(EventMessage message) {
 		if (message.bytes().size() > this.maxDeferredBytes) {
 			throw new NotAppliedException(NotAppliedException.Reason.LIMIT_EXCEEDED,
 					"The event was not published because its %s bytes exceed submarine.cluster.metadata.max-value-size (%s bytes)."
 						.formatted(message.bytes().size(), this.maxDeferredBytes),
 					null);
 		}
-		if (!store(Outbox.Kind.EVENT, () -> message)) {
-			this.deferred.add(message, blocking);
-		}
+		Frame transaction = CurrentTransaction.frame();
+		TransactionRows rows = this.outboxes.current();
+		this.observed.store(message.toPublish(), (event) -> {
+			if (rows != null) {
+				rows.addEvent(event);
+			}
+			else if (transaction != null) {
+				this.deferred.afterCommit(transaction, event);
+			}
+			else {
+				this.deferred.afterReactiveTransactions(event);
+			}
+		});
 		return new PublishedEvent(message.id(), 0);
 	}
 
 	/**
-	 * Stores an event for all instances in the outbox of the current transaction.
+	 * Stores the eviction of cache entries in the outbox of the current transaction.
 	 * @return {@code false} if the calling thread has no transaction with an outbox
 	 */
-	public boolean storeInOutbox(Outbox.Kind kind, Object event) {
-		return store(kind, () -> encode(event, ""));
-	}
-
-	private boolean store(Outbox.Kind kind, Supplier<EventMessage> event) {
-		Outbox outbox = availableOutbox();
-		if (outbox != null) {
-			this.observed.store(event.get().toPublish(),
-					(publish) -> outbox.add(kind, Operation.newBuilder().setPublish(publish).build()));
+	public boolean storeEviction(Object event) {
+		TransactionRows rows = this.outboxes.current();
+		if (rows != null) {
+			this.observed.store(encode(event, "").toPublish(), rows::addEviction);
 		}
-		return outbox != null;
-	}
-
-	/** Returns the outbox of the calling thread's transaction, or null if it has none. */
-	public @Nullable Outbox availableOutbox() {
-		return this.outboxes.stream().filter(Outbox::isAvailable).findFirst().orElse(null);
+		return rows != null;
 	}
 
 	/** Sets the size limit for events that the cluster sees only after a commit. */
@@ -189,16 +182,13 @@ public final class ClusterEventTemplate implements ClusterEventPublisher {
 		return this;
 	}
 
-	public void addOutbox(Outbox outbox) {
-		this.outboxes.add(outbox);
+	public Outboxes outboxes() {
+		return this.outboxes;
 	}
 
-	/**
-	 * Creates a relay that sends rows of an outbox to this template's cluster.
-	 * @param name identifies the rows, and must be the same on all instances
-	 */
-	public OutboxRelay newRelay(String name) {
-		return new OutboxRelay(this.client, name, this.settings.timeout());
+	/** Sends the events that wait in memory, for up to five seconds. */
+	public void flush() {
+		this.deferred.flush();
 	}
 
 	private static String target(String memberId) {
@@ -214,8 +204,7 @@ public final class ClusterEventTemplate implements ClusterEventPublisher {
 			EventMessage message = encode(event, target);
 			// A future that waited for the commit would deadlock a caller that joins the
 			// future inside the transaction.
-			return (transactional && mustDefer()) ? CompletableFuture.completedFuture(defer(message, false))
-					: submit(message);
+			return (transactional && mustDefer()) ? CompletableFuture.completedFuture(defer(message)) : submit(message);
 		});
 	}
 

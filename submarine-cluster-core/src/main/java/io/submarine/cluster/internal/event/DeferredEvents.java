@@ -1,72 +1,89 @@
 package io.submarine.cluster.internal.event;
 
 import java.time.Duration;
-import java.util.Iterator;
-import java.util.List;
-import java.util.Queue;
-import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
-import java.util.concurrent.ConcurrentLinkedQueue;
+import java.util.concurrent.atomic.AtomicLong;
 
-import io.submarine.cluster.ClusterException;
 import io.submarine.cluster.NotAppliedException;
 import io.submarine.cluster.NotAppliedException.Reason;
 import io.submarine.cluster.event.ClusterEventPublisher;
-import io.submarine.cluster.internal.client.CallbackPool;
-import io.submarine.cluster.internal.client.feed.EventMessage;
-import io.submarine.cluster.internal.support.caller.AfterCommit;
+import io.submarine.cluster.internal.client.ClusterClient;
+import io.submarine.cluster.internal.outbox.EventsInMemory;
+import io.submarine.cluster.internal.protocol.Publish;
+import io.submarine.cluster.internal.support.caller.CallingThread;
+import io.submarine.cluster.internal.support.caller.Frame;
+import io.submarine.cluster.internal.support.caller.ReactiveTransactions;
 import io.submarine.cluster.internal.support.concurrent.Callbacks;
+import io.submarine.cluster.internal.support.concurrent.Gate;
 import io.submarine.cluster.internal.support.concurrent.Loggers;
-import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 
-import com.google.errorprone.annotations.concurrent.GuardedBy;
-
 /**
- * Publishes the events of transactions that cannot use an {@link Outbox}, after the
- * commit. Events are retried until the cluster has accepted them. Because they exist only
- * in memory, a transaction commits only while the {@link PublisherMarker} can report
- * their loss. Thread-safe.
+ * Keeps events in memory until their transaction has ended and the cluster has accepted
+ * them. A crash loses these events, so a transaction commits only while the
+ * {@link PublisherMarker} can report that. Thread-safe.
  */
 final class DeferredEvents {
 
 	private static final Logger logger = Loggers.get(ClusterEventPublisher.class);
 
-	private static final int MAX_EVENTS = 10_000;
+	private static final int MAX_BYTES = 32 << 20;
 
-	private static final int MAX_BYTES = 16 << 20;
+	/** The memory that a waiting event needs beyond its payload. */
+	private static final long OVERHEAD = 256;
 
-	private static final int BATCH = 100;
-
-	private static final Duration PAUSE = Duration.ofMillis(200);
-
-	private final ClusterEventTemplate template;
+	private final EventsInMemory outbox;
 
 	private final PublisherMarker marker;
 
-	/** The events that wait for a retry, in order. Modified only under the monitor. */
-	private final Queue<EventMessage> backlog = new ConcurrentLinkedQueue<>();
+	private final Gate reactive;
 
-	@GuardedBy("this")
-	private int count;
+	/** The memory of the events that no rollback can withdraw, and that are unsent. */
+	private final AtomicLong unsentBytes = new AtomicLong();
 
-	@GuardedBy("this")
-	private long bytes;
-
-	DeferredEvents(ClusterEventTemplate template) {
-		this.template = template;
-		this.marker = new PublisherMarker(template.client, template.settings.timeout(), () -> !this.backlog.isEmpty());
+	DeferredEvents(ClusterClient client, Duration timeout, EventsInMemory outbox) {
+		this.outbox = outbox;
+		this.marker = new PublisherMarker(client, timeout, () -> this.unsentBytes.get() > 0);
+		this.reactive = new Gate(client.scheduler(), (task) -> client.ownTasks().execute(task), timeout);
 	}
 
-	/** Adds an event to the current transaction. */
-	void add(EventMessage message, boolean blocking) {
-		if (!AfterCommit.add(new Deferred(this, message, blocking), message.bytes().size())) {
-			throw new NotAppliedException(Reason.LIMIT_EXCEEDED,
-					"Event '%s' was not published because %s".formatted(message.type(), AfterCommit.FULL), null);
+	/** Publishes an event if a transaction commits. */
+	void afterCommit(Frame transaction, Publish event) {
+		if (!transaction.add(new Deferred(this, event), event.getEvent().getPayload().size())) {
+			throw notPublished(event, Frame.FULL);
 		}
 	}
 
-	private void checkMarker(EventMessage message) {
+	/** Returns whether the caller's event has to wait for reactive transactions. */
+	boolean followsReactiveTransactions() {
+		return ReactiveTransactions.whenOpenOnesEnd() != null
+				|| (CallingThread.isNonBlocking() && !this.reactive.isOpen());
+	}
+
+	/** Publishes an event when the open reactive transactions have ended. */
+	void afterReactiveTransactions(Publish event) {
+		checkRoom(event);
+		count(event);
+		this.reactive.run(ReactiveTransactions.whenOpenOnesEnd(), () -> send(event));
+	}
+
+	/** Sends the waiting events for up to five seconds. */
+	void flush() {
+		this.outbox.flush();
+	}
+
+	private void checkRoom(Publish event) {
+		if (this.unsentBytes.get() >= MAX_BYTES) {
+			throw notPublished(event, "the events that wait in memory have reached the limit of 32 MiB.");
+		}
+	}
+
+	private static NotAppliedException notPublished(Publish event, String reason) {
+		return new NotAppliedException(Reason.LIMIT_EXCEEDED,
+				"Event '%s' was not published because %s".formatted(event.getEvent().getType(), reason), null);
+	}
+
+	private void checkMarker(Publish event) {
 		try {
 			this.marker.ensure().join();
 		}
@@ -77,128 +94,49 @@ final class DeferredEvents {
 					("The transaction was not committed because the cluster is unavailable, so its event '%s' could be "
 							+ "lost unnoticed. To commit during an outage, publish events in a writable JDBC transaction "
 							+ "whose database has the table submarine_outbox. Cause: %s")
-						.formatted(message.type(), cause.getMessage()),
+						.formatted(event.getEvent().getType(), cause.getMessage()),
 					cause);
 		}
 	}
 
-	private boolean publish(EventMessage message, boolean blocking) {
-		// An event of an afterCommit callback has not passed the check before the commit.
+	private void count(Publish event) {
+		this.unsentBytes.addAndGet(event.getSerializedSize() + OVERHEAD);
 		var _ = this.marker.ensure();
-		if (!this.backlog.isEmpty()) {
-			retry(message);
-			return false;
-		}
-		try {
-			// An interrupted wait would report a failure for an event that arrives.
-			if (blocking && !Thread.currentThread().isInterrupted()) {
-				this.template.publish(message);
+	}
+
+	private void send(Publish event) {
+		long bytes = event.getSerializedSize() + OVERHEAD;
+		var _ = this.outbox.add(event).whenComplete((sent, failure) -> {
+			if (failure != null) {
+				reportLoss(event, "the instance is shutting down");
 			}
-			else {
-				var _ = this.template.submit(message).whenComplete(Callbacks.logged((published, failure) -> {
-					if (!isSettled(message, failure)) {
-						retry(message);
-					}
-				}));
-			}
-		}
-		catch (RuntimeException ex) {
-			if (!isSettled(message, ex)) {
-				retry(message);
-				return false;
-			}
-		}
-		return true;
+			this.unsentBytes.addAndGet(-bytes);
+		});
 	}
 
-	/** Returns whether an attempt has succeeded, or has failed permanently. */
-	private boolean isSettled(EventMessage message, @Nullable Throwable failure) {
-		if (failure == null) {
-			return true;
-		}
-		Reason reason = (failure instanceof NotAppliedException rejected) ? rejected.reason() : Reason.NO_QUORUM;
-		if (failure instanceof ClusterException && !OutboxRelay.INVALID.contains(reason)
-				&& reason != Reason.APPLY_FAILED && !this.template.client.isStopped()) {
-			return false;
-		}
-		logger.error(
-				"Failed to publish event '{}' ({}) after its database transaction was committed. The "
-						+ "transaction remains committed, and any receivers are notified of a gap.",
-				message.type(), message.id(), failure);
-		if (reason != Reason.MEMBER_NOT_FOUND) {
-			this.marker.abandon();
-		}
-		return true;
+	private void reportLoss(Publish event, String reason) {
+		logger.error("Event '{}' ({}) was not published because {}. Listeners are notified of a gap.",
+				event.getEvent().getType(), event.getEvent().getId(), reason);
+		this.marker.abandon();
 	}
 
-	private void retry(EventMessage message) {
-		synchronized (this) {
-			if (this.count < MAX_EVENTS && this.bytes < MAX_BYTES) {
-				this.backlog.add(message);
-				this.bytes += message.bytes().size();
-				if (this.count++ == 0) {
-					scheduleBatch(PAUSE);
-				}
-				return;
-			}
-		}
-		isSettled(message,
-				new NotAppliedException(Reason.LIMIT_EXCEEDED,
-						"The events that wait for a retry have reached the limit of %s events or %s MiB"
-							.formatted(MAX_EVENTS, MAX_BYTES >> 20),
-						null));
-	}
-
-	private void scheduleBatch(Duration delay) {
-		this.template.client.scheduler()
-			.schedule(this::sendBatch, delay, this.template.client.callbacks(CallbackPool.SERVICE));
-	}
-
-	/** A retry keeps the event's ID, so that listeners can recognize a duplicate. */
-	private void sendBatch() {
-		List<EventMessage> batch = this.backlog.stream().limit(BATCH).toList();
-		List<CompletableFuture<Boolean>> settled = batch.stream()
-			.map((message) -> this.template.submit(message).handle((published, failure) -> isSettled(message, failure)))
-			.toList();
-		var _ = CompletableFuture.allOf(settled.toArray(CompletableFuture[]::new))
-			.thenRun(Callbacks.logged(() -> finishBatch(settled)));
-	}
-
-	private synchronized void finishBatch(List<CompletableFuture<Boolean>> settled) {
-		int before = this.count;
-		Iterator<EventMessage> events = this.backlog.iterator();
-		for (CompletableFuture<Boolean> attempt : settled) {
-			EventMessage message = events.next();
-			if (attempt.join()) {
-				events.remove();
-				this.count--;
-				this.bytes -= message.bytes().size();
-			}
-		}
-		if (this.count > 0) {
-			scheduleBatch((this.count < before) ? Duration.ZERO : PAUSE);
-		}
-	}
-
-	private record Deferred(DeferredEvents events, EventMessage message,
-			boolean blocking) implements AfterCommit.Action {
+	private record Deferred(DeferredEvents events, Publish event) implements Frame.Action {
 
 		@Override
 		public void beforeCommit() {
-			this.events.checkMarker(this.message);
+			this.events.checkRoom(this.event);
+			this.events.checkMarker(this.event);
 		}
 
 		@Override
-		public boolean committed(boolean mayBlock) {
-			return this.events.publish(this.message, this.blocking && mayBlock);
+		public void committed() {
+			this.events.count(this.event);
+			this.events.send(this.event);
 		}
 
 		@Override
 		public void outcomeUnknown() {
-			logger
-				.error("Event '{}' ({}) was not published because the outcome of its database transaction is unknown. "
-						+ "Listeners are notified of a gap.", this.message.type(), this.message.id());
-			this.events.marker.abandon();
+			this.events.reportLoss(this.event, "the outcome of its database transaction is unknown");
 		}
 
 	}

@@ -5,6 +5,7 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.BooleanSupplier;
 
+import com.google.errorprone.annotations.concurrent.GuardedBy;
 import io.submarine.cluster.FeedGap;
 import io.submarine.cluster.internal.client.ClusterClient;
 import io.submarine.cluster.internal.client.feed.FeedFilter;
@@ -17,14 +18,11 @@ import io.submarine.cluster.internal.protocol.Delete;
 import io.submarine.cluster.internal.protocol.Deletion;
 import io.submarine.cluster.internal.protocol.FeedItem;
 import io.submarine.cluster.internal.protocol.Keys;
-import io.submarine.cluster.internal.protocol.Operation;
 import io.submarine.cluster.internal.protocol.Put;
 import io.submarine.cluster.internal.protocol.Reply;
 import io.submarine.cluster.internal.support.concurrent.Callbacks;
 import io.submarine.cluster.internal.support.concurrent.Moment;
 import org.jspecify.annotations.Nullable;
-
-import com.google.errorprone.annotations.concurrent.GuardedBy;
 
 /**
  * An entry that tells listeners when this instance may have lost events. The entry is
@@ -61,13 +59,6 @@ final class PublisherMarker {
 	static @Nullable FeedGap gapOf(FeedItem item) {
 		return (item.hasDeletion() && item.getDeletion().getCause() != Deletion.Cause.LEASE_REVOKED)
 				? new FeedGap(1, item.getRevision(), FeedGap.Cause.EVENTS_LOST) : null;
-	}
-
-	/** Returns operations that make all listeners report a gap. */
-	static List<Operation> reportGap() {
-		String key = Keys.PUBLISHERS + "outbox";
-		return List.of(Operation.newBuilder().setPut(Put.newBuilder().setKey(key)).build(),
-				Operation.newBuilder().setDelete(Delete.newBuilder().setKey(key)).build());
 	}
 
 	/**

@@ -19,13 +19,13 @@ import io.submarine.cluster.internal.client.ClusterClient;
 import io.submarine.cluster.internal.client.RoutedClusterClient;
 import io.submarine.cluster.internal.event.ClusterEventTemplate;
 import io.submarine.cluster.internal.event.EventSource;
-import io.submarine.cluster.internal.event.Outbox;
 import io.submarine.cluster.internal.lock.TicketLocks;
 import io.submarine.cluster.internal.member.ClusterRegistration;
 import io.submarine.cluster.internal.member.ClusterRegistration.Registrant;
 import io.submarine.cluster.internal.member.FeedClusterMembers;
 import io.submarine.cluster.internal.member.HeartbeatSettings;
 import io.submarine.cluster.internal.member.UsageSampler;
+import io.submarine.cluster.internal.outbox.Outboxes;
 import io.submarine.cluster.internal.protocol.Connector;
 import io.submarine.cluster.internal.server.replicated.JRaftClusterServer;
 import io.submarine.cluster.internal.stats.MonitoredServer;
@@ -142,7 +142,7 @@ public final class ClusterInstance implements EventSource {
 		this.jobs = new JobTemplate(this.engine);
 		this.events = application.events(this.client, self::id);
 		this.metadata = application.metadata(this.client);
-		TaskTemplate template = application.tasks(this.engine, this.events::availableOutbox);
+		TaskTemplate template = application.tasks(this.engine, this.events.outboxes());
 		this.client.encodeTasksWith((task) -> template.encode((Task) task));
 		this.tasks = template;
 		this.drainControl = new DrainControl(this.client.displayName(), mode, this.registration, this.locks,
@@ -317,6 +317,7 @@ public final class ClusterInstance implements EventSource {
 	 * Stops all components in a way that allows them to be started again.
 	 */
 	public void stop() {
+		this.events.flush();
 		this.members.stop();
 		this.locks.stop();
 		try {
@@ -458,7 +459,7 @@ public final class ClusterInstance implements EventSource {
 		/**
 		 * Creates the template for tasks, using the application's serializer.
 		 */
-		TaskTemplate tasks(TaskEngine engine, Supplier<@Nullable Outbox> outbox);
+		TaskTemplate tasks(TaskEngine engine, Outboxes outboxes);
 
 		/**
 		 * Creates the template for publishing events, using the application's event

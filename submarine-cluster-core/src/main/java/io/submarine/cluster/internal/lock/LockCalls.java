@@ -160,7 +160,10 @@ final class LockCalls implements Executor {
 	 * @param backOff determines the pauses between the attempts
 	 */
 	void delete(String key, Runnable done, Consumer<Throwable> failed, BackOff backOff) {
-		when(write("delete '" + key + "'", Command.newBuilder().setDelete(Delete.newBuilder().setKey(key))),
+		// The next holder's events must follow those that were committed under the lock.
+		when(this.client.precedence()
+			.afterEvents(() -> write("delete '" + key + "'",
+					Command.newBuilder().setDelete(Delete.newBuilder().setKey(key)))),
 				(reply) -> done.run(), (failure) -> {
 					failed.accept(failure);
 					if (this.client.isRunning()) {

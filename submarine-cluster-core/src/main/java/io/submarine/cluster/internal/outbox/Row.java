@@ -16,4 +16,13 @@ import org.jspecify.annotations.Nullable;
  */
 public record Row(long id, long seq, String kind, long task, long group, @Nullable ByteString content) {
 
+	/** Returns a new row with the kind and the keys of this one. */
+	Row withContent(long newSeq, ByteString newContent) {
+		return new Row(RowKeys.newId(), newSeq, this.kind, this.task, this.group, newContent);
+	}
+
+	Row withoutContent(long assignedSeq) {
+		return new Row(this.id, assignedSeq, this.kind, this.task, this.group, null);
+	}
+
 }

@@ -29,6 +29,8 @@ public final class CommandText {
 			case PUBLISH -> isValid(command.getPublish().getEvent());
 			case TRANSACTION -> isValid(command.getTransaction());
 			case TASK_EDIT -> isValid(command.getTaskEdit());
+			case RELAY -> isValid(command.getRelay().getOutbox())
+					&& command.getRelay().getRowsList().stream().allMatch((row) -> isValid(row.getOperation()));
 			case WORK -> isValid(command.getWork());
 			// This rare command has too many strings to list them.
 			case REGISTER -> survivesSerialization(command);

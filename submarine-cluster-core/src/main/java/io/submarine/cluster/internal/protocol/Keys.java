@@ -34,9 +34,8 @@ public final class Keys {
 	public static final String JOBS = RESERVED + "/jobs/";
 
 	/**
-	 * The key prefix of the receipts of the outbox. It lies under {@link #JOBS}, because
-	 * that is the only part of the reserve in which the first format level lets several
-	 * instances update one entry. Readers of jobs skip values that are not job records.
+	 * The key prefix of the entries in which format level 2 listed the relayed rows of an
+	 * outbox. Readers of jobs skip them.
 	 */
 	public static final String OUTBOX_RECEIPTS = JOBS + "!outbox/";
 

@@ -66,6 +66,11 @@ public final class TaskKeys {
 		return key.startsWith(Keys.JOBS) && !key.startsWith(Keys.OUTBOX_RECEIPTS) && !key.startsWith(Keys.PUBLISHERS);
 	}
 
+	/** Returns whether an edit can add a task, and therefore needs room in the quota. */
+	public static boolean stores(TaskEdit edit) {
+		return edit.getAction() == TaskEdit.Action.ENQUEUE || edit.getAction() == TaskEdit.Action.PUT;
+	}
+
 	public static boolean isOff(TaskSchedule schedule) {
 		return schedule.hasDisabled() || schedule.hasRemoved();
 	}

@@ -51,6 +51,7 @@ import org.pcollections.TreePSet;
  * @param expiries the expiry times of those entries
  * @param transients the transient entries
  * @param tasks the tasks, jobs and workers
+ * @param outboxes the rows that have been applied, by the name of their outbox
  * @param leases the leases by ID, including sessions
  * @param nextLeaseId the ID of the next lease
  * @param sessions the cached results by session ID
@@ -67,8 +68,8 @@ import org.pcollections.TreePSet;
  */
 public record ClusterState(String cluster, long timeMillis, long wallOffsetMillis, long revision, int formatLevel,
 		long history, Limits limits, TreePMap<String, Entry> entries, TreePSet<Expiry> expiries,
-		TransientStore transients, TaskStore tasks, TreePMap<Long, Lease> leases, long nextLeaseId,
-		TreePMap<Long, Session> sessions, TreePMap<String, MemberStatus> statuses, RetainedFeed feed,
+		TransientStore transients, TaskStore tasks, TreePMap<String, RelayedIds> outboxes, TreePMap<Long, Lease> leases,
+		long nextLeaseId, TreePMap<Long, Session> sessions, TreePMap<String, MemberStatus> statuses, RetainedFeed feed,
 		List<Incident> incidents, long encodedBytes, long results, long reservedBytes, int reservedLeases) {
 
 	/**
@@ -127,6 +128,7 @@ public record ClusterState(String cluster, long timeMillis, long wallOffsetMilli
 			}
 		}
 		draft.tasks = this.tasks;
+		draft.outboxes = this.outboxes;
 		this.leases.keySet().forEach((lease) -> TaskRuns.endWorker(draft, lease));
 		return draft.current();
 	}
@@ -236,7 +238,8 @@ public record ClusterState(String cluster, long timeMillis, long wallOffsetMilli
 	public long snapshotBytes() {
 		// Allow up to 16 bytes per record for its framing and its number.
 		return this.encodedBytes + this.feed.bytes() + transientBytes() + this.tasks.taskBytes() + this.tasks.jobBytes()
-				+ 16 * (storeSize() + this.feed.size());
+				+ 16 * (storeSize() + this.feed.size()
+						+ this.outboxes.values().stream().mapToLong(RelayedIds::size).sum());
 	}
 
 	/**

@@ -63,6 +63,8 @@ final class Draft {
 
 	TaskStore tasks = TaskStore.EMPTY;
 
+	TreePMap<String, RelayedIds> outboxes = TreePMap.empty();
+
 	/**
 	 * The HTTP sessions that have expired or were evicted during this batch.
 	 */
@@ -247,6 +249,7 @@ final class Draft {
 		this.expiries = state.expiries();
 		this.transients = state.transients();
 		this.tasks = state.tasks();
+		this.outboxes = state.outboxes();
 		this.leases = state.leases();
 		this.nextLeaseId = state.nextLeaseId();
 		this.sessions = state.sessions();
@@ -405,9 +408,9 @@ final class Draft {
 	/** Returns the contents of this draft without the buffered change feed items. */
 	ClusterState current() {
 		return new ClusterState(this.cluster, this.timeMillis, this.wallOffsetMillis, this.revision, this.formatLevel,
-				this.history, this.limits, this.entries, this.expiries, this.transients, this.tasks, this.leases,
-				this.nextLeaseId, this.sessions, this.statuses, this.feed, this.incidents, this.encodedBytes,
-				this.results, this.reservedBytes, this.reservedLeases);
+				this.history, this.limits, this.entries, this.expiries, this.transients, this.tasks, this.outboxes,
+				this.leases, this.nextLeaseId, this.sessions, this.statuses, this.feed, this.incidents,
+				this.encodedBytes, this.results, this.reservedBytes, this.reservedLeases);
 	}
 
 }

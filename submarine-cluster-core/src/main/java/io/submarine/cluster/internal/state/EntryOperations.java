@@ -89,7 +89,9 @@ final class EntryOperations {
 	}
 
 	static void checkPut(Draft draft, Put put, boolean reserved) {
-		checkKey(put.getKey(), reserved);
+		// A receipt that changed after its conversion would let a row be applied twice.
+		checkKey(put.getKey(), reserved
+				&& !(put.getKey().startsWith(Keys.OUTBOX_RECEIPTS) && FormatLevel.THIRD.appliesAt(draft.formatLevel)));
 		int size = put.getValue().size();
 		// The setting protects the change feed, which HTTP sessions never enter.
 		boolean session = put.getKey().startsWith(Keys.HTTP_SESSIONS)

@@ -41,6 +41,7 @@ final class Operations {
 			case TASK_EDIT -> TaskEdits.apply(draft, command.getTaskEdit());
 			case REGISTER -> reply.setRegister(TaskRegistrations.apply(draft, command.getRegister()));
 			case WORK -> reply.setWork(TaskWork.apply(draft, command.getWork()));
+			case RELAY -> reply.setRelay(RelayOperation.apply(draft, command.getRelay(), reserved));
 			case EXPIRE -> {
 				EntryOperations.expire(draft);
 				TransientOperations.expire(draft);

@@ -16,6 +16,7 @@ import io.submarine.cluster.internal.protocol.Keys;
 import io.submarine.cluster.internal.protocol.LeaseRecord;
 import io.submarine.cluster.internal.protocol.MemberKeys;
 import io.submarine.cluster.internal.protocol.MemberStatus;
+import io.submarine.cluster.internal.protocol.OutboxRecord;
 import io.submarine.cluster.internal.protocol.QuotaCounters;
 import io.submarine.cluster.internal.protocol.Quotas;
 import io.submarine.cluster.internal.protocol.Registration;
@@ -187,6 +188,7 @@ public final class SnapshotReader {
 			case TASK_HEAD -> this.draft.tasks = this.draft.tasks.with(record.getTaskHead().toBuilder());
 			case REGISTRATION -> add(record.getRegistration());
 			case TASK -> add(record.getTask());
+			case OUTBOX -> add(record.getOutbox());
 			case END -> {
 				check(record.getEnd().getRecords() == this.records, "the end marker expects "
 						+ record.getEnd().getRecords() + " records, but the file contains " + this.records);
@@ -294,6 +296,12 @@ public final class SnapshotReader {
 			StoredTask old = (this.previous != null) ? this.previous.tasks().tasks().get(task.getKey()) : null;
 			this.draft.tasks = this.draft.tasks.with((old != null && old.equals(task)) ? old : task);
 		}
+	}
+
+	private void add(OutboxRecord outbox) throws SnapshotFormatException {
+		check(!this.draft.outboxes.containsKey(outbox.getOutbox()), "an outbox appears more than once");
+		this.draft.outboxes = this.draft.outboxes.plus(outbox.getOutbox(),
+				this.discards ? RelayedIds.NONE : RelayedIds.of(outbox));
 	}
 
 	private void add(FeedItem item) throws SnapshotFormatException {

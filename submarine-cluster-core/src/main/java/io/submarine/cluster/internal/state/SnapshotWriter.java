@@ -150,9 +150,14 @@ public final class SnapshotWriter {
 			.values()
 			.stream()
 			.map((status) -> SnapshotRecord.newBuilder().setMember(status));
+		Stream<SnapshotRecord.Builder> outboxes = state.outboxes()
+			.entrySet()
+			.stream()
+			.map((outbox) -> SnapshotRecord.newBuilder().setOutbox(outbox.getValue().toRecord(outbox.getKey())));
 		// Use concat instead of flatMap, whose iterator would buffer all records of one
 		// type in memory.
-		return Stream.of(leases, sessions, entries, members, state.tasks().records()).reduce(head, Stream::concat);
+		return Stream.of(leases, sessions, entries, members, state.tasks().records(), outboxes)
+			.reduce(head, Stream::concat);
 	}
 
 	private static List<QuotaCounters> counters(TransientStore transients) {

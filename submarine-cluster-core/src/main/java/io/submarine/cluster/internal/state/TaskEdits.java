@@ -2,8 +2,6 @@ package io.submarine.cluster.internal.state;
 
 import java.util.Objects;
 
-import org.jspecify.annotations.Nullable;
-
 import io.submarine.cluster.internal.protocol.Failure.Code;
 import io.submarine.cluster.internal.protocol.Failure.Rule;
 import io.submarine.cluster.internal.protocol.Quotas;
@@ -13,6 +11,7 @@ import io.submarine.cluster.internal.protocol.TaskEdit;
 import io.submarine.cluster.internal.protocol.TaskEdit.Action;
 import io.submarine.cluster.internal.protocol.TaskKey;
 import io.submarine.cluster.internal.protocol.TaskKeys;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Applies the commands with which applications and operators change tasks.
@@ -89,8 +88,8 @@ final class TaskEdits {
 		}
 		long bytesBefore = draft.tasks.taskBytes();
 		TaskChanges.save(draft, task);
-		// A rejected row of the outbox holds up the later rows, even those that cancel
-		// tasks. Such rows may therefore exceed the quota by half.
+		// The caller of a committed row cannot be told of a rejection, and direct calls
+		// for its task fail while it waits. It may therefore exceed the quota by half.
 		long limit = Quotas.maxTaskBytes(draft.limits);
 		if (draft.tasks.taskBytes() > Math.max(bytesBefore, edit.getCommitted() ? limit + limit / 2 : limit)) {
 			throw RejectedException.of(Code.STORE_FULL, Rule.TASK_QUOTA, "tasks", draft.tasks.taskBytes(), limit);

@@ -4,40 +4,39 @@ import java.time.Duration;
 import java.time.Instant;
 import java.time.ZoneId;
 import java.util.List;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
-import java.util.function.Supplier;
+import java.util.concurrent.ExecutionException;
 import java.util.regex.Pattern;
 
 import io.micrometer.observation.ObservationRegistry;
-import org.jspecify.annotations.Nullable;
-
 import io.submarine.cluster.NotAppliedException;
 import io.submarine.cluster.NotAppliedException.Reason;
 import io.submarine.cluster.ReadFailedException;
 import io.submarine.cluster.internal.client.ReplyReader;
 import io.submarine.cluster.internal.client.observation.ObservedClient;
-import io.submarine.cluster.internal.event.Outbox;
+import io.submarine.cluster.internal.outbox.Outboxes;
+import io.submarine.cluster.internal.outbox.TransactionRows;
 import io.submarine.cluster.internal.protocol.Command;
-import io.submarine.cluster.internal.protocol.Operation;
 import io.submarine.cluster.internal.protocol.Query;
 import io.submarine.cluster.internal.protocol.TaskEdit;
 import io.submarine.cluster.internal.protocol.TaskEdit.Action;
-import io.submarine.cluster.internal.protocol.TaskKey;
 import io.submarine.cluster.internal.protocol.TaskKeys;
 import io.submarine.cluster.internal.protocol.TaskQuery;
 import io.submarine.cluster.internal.protocol.TaskReply;
 import io.submarine.cluster.internal.protocol.TaskSelection;
 import io.submarine.cluster.internal.protocol.TaskView;
-import io.submarine.cluster.internal.support.caller.AfterCommit;
-import io.submarine.cluster.internal.support.caller.CallingThread;
+import io.submarine.cluster.internal.support.caller.CurrentTransaction;
+import io.submarine.cluster.internal.support.caller.Frame;
 import io.submarine.cluster.internal.support.caller.ReactiveTransactions;
 import io.submarine.cluster.job.JobSchedule;
 import io.submarine.cluster.metadata.MetadataSerializer;
 import io.submarine.cluster.task.ClusterTasks;
 import io.submarine.cluster.task.Task;
 import io.submarine.cluster.task.TaskInfo;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Implements {@link ClusterTasks}. Thread-safe.
@@ -56,33 +55,30 @@ public final class TaskTemplate implements ClusterTasks {
 
 	private final ObservedClient observed;
 
-	/** Is null in the variant that ignores transactions. */
-	private final @Nullable Supplier<@Nullable Outbox> outbox;
+	private final Outboxes outboxes;
+
+	/** Is false in the variant that ignores transactions. */
+	private final boolean transactional;
 
 	private final TaskTemplate immediate;
 
 	private volatile boolean supported;
 
-	private volatile boolean quotaFull;
-
-	/**
-	 * Creates the template.
-	 * @param outbox supplies the outbox of the calling thread's transaction, if it has
-	 * one
-	 */
 	public TaskTemplate(TaskEngine engine, MetadataSerializer serializer, ObservationRegistry observations,
-			Supplier<@Nullable Outbox> outbox) {
-		this(engine, new TaskData(serializer), new ObservedClient(engine.calls.client(), observations), outbox);
+			Outboxes outboxes) {
+		this(engine, new TaskData(serializer), new ObservedClient(engine.calls.client(), observations), outboxes, true);
+		outboxes.onTasksStored(engine::stored);
 	}
 
-	private TaskTemplate(TaskEngine engine, TaskData data, ObservedClient observed,
-			@Nullable Supplier<@Nullable Outbox> outbox) {
+	private TaskTemplate(TaskEngine engine, TaskData data, ObservedClient observed, Outboxes outboxes,
+			boolean transactional) {
 		this.engine = engine;
 		this.calls = engine.calls;
 		this.data = data;
 		this.observed = observed;
-		this.outbox = outbox;
-		this.immediate = (outbox != null) ? new TaskTemplate(engine, data, observed, null) : this;
+		this.outboxes = outboxes;
+		this.transactional = transactional;
+		this.immediate = transactional ? new TaskTemplate(engine, data, observed, outboxes, false) : this;
 	}
 
 	@Override
@@ -96,37 +92,37 @@ public final class TaskTemplate implements ClusterTasks {
 
 	@Override
 	public String enqueue(Task task) {
-		return store(encode(task));
+		return store(encode(task), task.id() != null);
 	}
 
 	@Override
 	public String put(Task task) {
-		return store(encode(task).toBuilder().setAction(Action.PUT).build());
+		return store(encode(task).toBuilder().setAction(Action.PUT).build(), task.id() != null);
 	}
 
 	@Override
 	public void cancel(String type, String id) {
-		store(edit(Action.CANCEL, type, id).build());
+		store(edit(Action.CANCEL, type, id).build(), true);
 	}
 
 	@Override
 	public void retry(String type, String id) {
-		send(edit(Action.RETRY, type, id).build());
+		control(edit(Action.RETRY, type, id).build());
 	}
 
 	@Override
 	public void pause(String type, String id) {
-		send(edit(Action.PAUSE, type, id).build());
+		control(edit(Action.PAUSE, type, id).build());
 	}
 
 	@Override
 	public void resume(String type, String id) {
-		send(edit(Action.RESUME, type, id).build());
+		control(edit(Action.RESUME, type, id).build());
 	}
 
 	@Override
 	public void runNow(String type, String id) {
-		send(edit(Action.RUN_NOW, type, id).build());
+		control(edit(Action.RUN_NOW, type, id).build());
 	}
 
 	/**
@@ -134,7 +130,7 @@ public final class TaskTemplate implements ClusterTasks {
 	 * @param token the token of the last run that the operator has seen, or 0 for any
 	 */
 	public void control(Action action, String type, String id, long token) {
-		send(edit(action, type, id).setToken(token).build());
+		send(edit(action, type, id).setToken(token).build(), true);
 	}
 
 	/** Converts a task to the edit that enqueues it. */
@@ -186,56 +182,90 @@ public final class TaskTemplate implements ClusterTasks {
 		return new NotAppliedException(Reason.INVALID_REQUEST, message, null);
 	}
 
-	private String store(TaskEdit edit) {
-		Outbox present = (this.outbox != null) ? this.outbox.get() : null;
-		if (present != null) {
-			awaitSupport();
-			checkQuota(edit);
-			this.observed.store(edit.toBuilder().setCommitted(true).build(),
-					(traced) -> present.add(Outbox.Kind.TASK, Operation.newBuilder().setTaskEdit(traced).build()));
-			AfterCommit.addOnce(new Relayed(this.engine, TaskKeys.handlerOf(edit.getKey())));
+	/**
+	 * Applies an edit that belongs to the caller's transaction, if there is one.
+	 * @param named whether the caller has chosen the ID, so that rows may exist for it
+	 */
+	private String store(TaskEdit edit, boolean named) {
+		TransactionRows rows = currentRows();
+		if (rows != null) {
+			addRow(rows, edit);
 		}
-		else if (this.outbox != null && CallingThread.isInWritableTransaction()) {
+		else if (this.transactional && CurrentTransaction.frame() instanceof Frame frame && !frame.isReadOnly()) {
 			throw invalid("The change of " + TaskKeys.describe(edit.getKey()) + " cannot be part of the current "
 					+ "transaction, which has no outbox. The outbox needs the table submarine_outbox, and a JDBC or JPA "
 					+ "transaction manager that is a bean. With a routing DataSource, only the default target has an "
 					+ "outbox. Without one, make the call in a @TransactionalEventListener method.");
 		}
-		else if (this.outbox != null && !CallingThread.isInTransaction() && ReactiveTransactions.mayIncludeCaller()) {
+		else if (this.transactional && ReactiveTransactions.mayIncludeCaller()) {
 			throw invalid("The change of " + TaskKeys.describe(edit.getKey()) + " was not stored because "
 					+ ReactiveTransactions.REFUSAL);
 		}
 		else {
-			send(edit);
+			send(edit, named || !edit.getGroup().isEmpty());
 		}
 		return edit.getKey().getId();
 	}
 
-	/**
-	 * Refuses a task for the outbox while the quota is full. Only a quota that was last
-	 * seen full makes the caller wait, because the outbox must work without the cluster.
-	 */
-	private void checkQuota(TaskEdit edit) {
-		CompletableFuture<Boolean> full = this.calls
-			.query("read the quota of tasks", TaskQuery.newBuilder(), Query.Consistency.LOCAL)
-			.handle((reply, failure) -> {
-				if (failure == null) {
-					this.quotaFull = reply.getBytes() > reply.getMaxBytes();
-				}
-				return this.quotaFull;
-			});
-		if (this.quotaFull && edit.getAction() != Action.CANCEL
-				&& this.calls.await("read the quota of tasks", () -> full)) {
+	/** A direct call would not find a task that the caller's transaction has stored. */
+	private void control(TaskEdit edit) {
+		if (currentRows() instanceof TransactionRows rows && rows.hasChanged(edit.getKey())) {
+			addRow(rows, edit);
+		}
+		else {
+			send(edit, true);
+		}
+	}
+
+	private @Nullable TransactionRows currentRows() {
+		return this.transactional ? this.outboxes.current() : null;
+	}
+
+	private void addRow(TransactionRows rows, TaskEdit edit) {
+		this.calls.client().startIfNew();
+		// Only a quota that was last seen full makes the caller wait for the cluster.
+		if (rows.sawFullQuota() && TaskKeys.stores(edit) && isQuotaFull()) {
 			throw new NotAppliedException(Reason.STORE_FULL,
 					("The change of %s was not stored, because the tasks have reached their limit of memory "
 							+ "(submarine.cluster.tasks.max-size). Wait for the workers, or cancel failed tasks.")
 						.formatted(TaskKeys.describe(edit.getKey())),
 					null);
 		}
+		this.observed.store(edit.toBuilder().setCommitted(true).build(), rows::addTask);
 	}
 
-	private void send(TaskEdit edit) {
+	private boolean isQuotaFull() {
+		return this.calls.await("read the quota of tasks",
+				() -> this.calls.query("read the quota of tasks", TaskQuery.newBuilder(), Query.Consistency.LOCAL)
+					.handle((reply, failure) -> failure != null || reply.getBytes() > reply.getMaxBytes()));
+	}
+
+	/** Waits until the cluster has applied the committed rows of a task and its group. */
+	private void awaitRows(TaskEdit edit) {
+		try {
+			this.calls.client().precedence().afterTasks(List.of(edit)).get();
+		}
+		catch (ExecutionException ex) {
+			throw new NotAppliedException(
+					(ex.getCause() instanceof NotAppliedException refused) ? refused.reason() : Reason.NO_QUORUM,
+					"The call for %s had no effect. %s".formatted(TaskKeys.describe(edit.getKey()),
+							Objects.requireNonNull(ex.getCause()).getMessage()),
+					ex.getCause());
+		}
+		catch (InterruptedException ex) {
+			Thread.currentThread().interrupt();
+			throw new NotAppliedException(Reason.NO_QUORUM,
+					"The call for %s had no effect, because the thread was interrupted."
+						.formatted(TaskKeys.describe(edit.getKey())),
+					ex);
+		}
+	}
+
+	private void send(TaskEdit edit, boolean mayHaveRows) {
 		awaitSupport();
+		if (mayHaveRows) {
+			awaitRows(edit);
+		}
 		String what = "The change of " + TaskKeys.describe(edit.getKey());
 		Command command = Command.newBuilder().setTaskEdit(edit).build();
 		ReplyReader.ofWrite(what, this.observed.write(what, command, this.calls.timeout()), (reply) -> reply).await();
@@ -246,7 +276,7 @@ public final class TaskTemplate implements ClusterTasks {
 
 	/**
 	 * Waits briefly for the format level, which a cluster raises shortly after its last
-	 * server was upgraded. An outbox would have to discard a task that is not supported.
+	 * server was upgraded.
 	 */
 	private void awaitSupport() {
 		this.calls.client().startIfNew();
@@ -281,8 +311,16 @@ public final class TaskTemplate implements ClusterTasks {
 	}
 
 	private Optional<TaskView> read(String type, String id, boolean withData) {
-		TaskKey key = TaskKeys.of(qualify(type), check("ID", id));
-		return select(TaskSelection.newBuilder().addKeys(key).setWithData(withData), Query.Consistency.LINEARIZABLE)
+		TaskEdit named = edit(Action.CANCEL, type, id).build();
+		try {
+			this.calls.client().startIfNew();
+			awaitRows(named);
+		}
+		catch (NotAppliedException ex) {
+			throw new ReadFailedException(String.valueOf(ex.getMessage()), ex.getCause());
+		}
+		return select(TaskSelection.newBuilder().addKeys(named.getKey()).setWithData(withData),
+				Query.Consistency.LINEARIZABLE)
 			.stream()
 			.findFirst();
 	}
@@ -305,6 +343,8 @@ public final class TaskTemplate implements ClusterTasks {
 	}
 
 	private List<TaskInfo> list(TaskSelection.Builder selection) {
+		this.calls.client().startIfNew();
+		this.outboxes.awaitSweep(selection.getType());
 		return select(selection, Query.Consistency.LINEARIZABLE).stream().map(TaskViews::task).toList();
 	}
 
@@ -316,22 +356,6 @@ public final class TaskTemplate implements ClusterTasks {
 	/** Reads the counts of all types and the usage of the quota, without blocking. */
 	public CompletableFuture<TaskReply> types() {
 		return this.calls.query("count tasks", TaskQuery.newBuilder().setTypes(true), Query.Consistency.LOCAL);
-	}
-
-	/** Tells this instance's worker about tasks that the outbox has just relayed. */
-	private record Relayed(TaskEngine engine, TaskKey handler) implements AfterCommit.Action {
-
-		@Override
-		public boolean committed(boolean mayBlock) {
-			this.engine.stored(this.handler);
-			return true;
-		}
-
-		@Override
-		public void outcomeUnknown() {
-			// If the tasks exist, the cluster signals them.
-		}
-
 	}
 
 }

@@ -72,6 +72,8 @@ public final class StateMachineClient implements ClusterClient {
 
 	private final Pool ownTasks = Scheduler.SYSTEM.newPool("own", 1);
 
+	private final Precedence precedence = new Precedence(Scheduler.SYSTEM, this.ownTasks, Duration.ofMinutes(1));
+
 	private final Pool callbacks = Scheduler.SYSTEM.newPool(CALLBACK + "any", 256);
 
 	private final Pool watchers = Scheduler.SYSTEM.newPool(CALLBACK + "watch", 3);
@@ -423,6 +425,11 @@ public final class StateMachineClient implements ClusterClient {
 	@Override
 	public EventEncoder eventEncoder() {
 		return this.eventEncoder;
+	}
+
+	@Override
+	public Precedence precedence() {
+		return this.precedence;
 	}
 
 	@Override

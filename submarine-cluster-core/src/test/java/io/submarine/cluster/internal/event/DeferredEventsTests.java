@@ -2,17 +2,21 @@ package io.submarine.cluster.internal.event;
 
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Objects;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
 import io.submarine.cluster.FeedGap;
 import io.submarine.cluster.NotAppliedException;
 import io.submarine.cluster.NotAppliedException.Reason;
+import io.submarine.cluster.OutcomeUnknownException;
 import io.submarine.cluster.event.ClusterEvent;
 import io.submarine.cluster.internal.client.StateMachineClient;
 import io.submarine.cluster.internal.protocol.Command;
+import io.submarine.cluster.internal.protocol.Configure;
 import io.submarine.cluster.internal.protocol.Entry;
+import io.submarine.cluster.internal.protocol.FormatLevel;
 import io.submarine.cluster.internal.protocol.Keys;
 import io.submarine.cluster.internal.protocol.LeaseRevoke;
 import io.submarine.cluster.internal.support.concurrent.SimulatedScheduler;
@@ -21,12 +25,12 @@ import io.submarine.cluster.metadata.JsonMetadataSerializer;
 import io.submarine.cluster.metadata.Watch;
 import io.submarine.cluster.metadata.WatchListener;
 import org.junit.jupiter.api.AutoClose;
+import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 
 import org.springframework.boot.test.system.CapturedOutput;
 import org.springframework.boot.test.system.OutputCaptureExtension;
-import org.springframework.test.util.ReflectionTestUtils;
 import org.springframework.transaction.SavepointManager;
 import org.springframework.transaction.TransactionDefinition;
 import org.springframework.transaction.TransactionSystemException;
@@ -37,6 +41,7 @@ import org.springframework.transaction.support.TransactionTemplate;
 import static io.submarine.cluster.NotApplied.assertThatNotApplied;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
+import static org.awaitility.Awaitility.await;
 import static org.mockito.ArgumentMatchers.argThat;
 import static org.mockito.Mockito.mock;
 import static org.mockito.Mockito.timeout;
@@ -56,16 +61,56 @@ class DeferredEventsTests {
 
 	private final TransactionTemplate transactions = new TransactionTemplate(this.manager);
 
+	@BeforeEach
+	void raiseFormatLevel() {
+		this.client.apply(
+				Command.newBuilder().setConfigure(Configure.newBuilder().setFormatLevel(FormatLevel.NEWEST)).build());
+	}
+
 	@Test
-	void eventsThatWaitForARetryAreLimited(CapturedOutput output) {
-		this.manager.afterCommit = () -> this.client.failNext(DeferredEventsTests::outage);
-		// The monitor keeps a retry from shrinking the backlog in the meantime.
-		synchronized (Objects.requireNonNull(ReflectionTestUtils.getField(this.events, "deferred"))) {
+	void transactionRollsBackWhileTooManyEventsWaitInMemory() {
+		this.manager.afterCommit = () -> this.client.fallSilent(true);
+		String text = "x".repeat(60_000);
+		for (int i = 0; i < 2; i++) {
 			this.transactions
-				.executeWithoutResult((status) -> IntStream.rangeClosed(0, 10_000).forEach((i) -> publish("a")));
+				.executeWithoutResult((status) -> IntStream.range(0, 300).forEach((each) -> publish(text)));
 		}
-		assertThat(output).containsOnlyOnce("have reached the limit of 10000 events or 16 MiB");
-		this.client.fallSilent(true);
+		assertThatNotApplied(Reason.LIMIT_EXCEEDED)
+			.isThrownBy(() -> this.transactions.executeWithoutResult((status) -> publish("a")))
+			.withMessageContaining("wait in memory have reached the limit of 32 MiB");
+	}
+
+	@Test
+	void commitDoesNotWaitForItsEventsButLaterEventsDo() {
+		CompletableFuture<Boolean> released = new CompletableFuture<>();
+		this.manager.afterCommit = () -> this.client.beforeApply((command) -> released.join());
+		this.transactions.executeWithoutResult((status) -> publish("committed"));
+		var _ = this.events.publishAsync(new Text("direct"));
+		released.complete(true);
+		assertPublished("committed", "direct");
+	}
+
+	@Test
+	void eventArrivesOnceAlthoughItsCommandIsRepeated() {
+		AtomicBoolean lost = new AtomicBoolean();
+		this.client.beforeApply((command) -> {
+			if (command.getRelay().getRowsCount() > 0 && !lost.getAndSet(true)) {
+				this.client.apply(command);
+				throw new OutcomeUnknownException("timeout", null, null);
+			}
+		});
+		this.transactions.executeWithoutResult((status) -> publish("a"));
+		assertPublished("a");
+		assertThat(lost).isTrue();
+	}
+
+	@Test
+	void shutdownSendsTheWaitingEventsAndCausesNoGap() {
+		this.transactions.executeWithoutResult((status) -> IntStream.range(0, 1_000).forEach((i) -> publish("a")));
+		this.events.flush();
+		assertThat(this.client.state().feedSize()).as("the marker and the events").isEqualTo(1_001);
+		this.client.stop();
+		assertThat(markers()).isEmpty();
 	}
 
 	@Test
@@ -197,10 +242,16 @@ class DeferredEventsTests {
 	}
 
 	@Test
-	void markerOfARejectedEventIsLeftToExpire() {
-		this.transactions.executeWithoutResult((status) -> publish("x".repeat(100_000)));
-		this.transactions.executeWithoutResult((status) -> publish("a"));
-		assertThat(markers()).hasSize(2);
+	void markerOfAnEventWithAnUnknownOutcomeIsLeftToExpire() {
+		this.manager.commitFails = true;
+		assertThatExceptionOfType(TransactionSystemException.class)
+			.isThrownBy(() -> this.transactions.executeWithoutResult((status) -> publish("lost")));
+		this.manager.commitFails = false;
+		await().until(() -> {
+			this.transactions.executeWithoutResult((status) -> publish("a"));
+			return markers().size() == 2;
+		});
+		this.events.flush();
 		this.client.stop();
 		assertThat(markers()).hasSize(1);
 	}

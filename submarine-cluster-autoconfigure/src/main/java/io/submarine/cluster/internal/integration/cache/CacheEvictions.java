@@ -22,7 +22,6 @@ import java.util.stream.Collectors;
 import io.submarine.cluster.FeedGap;
 import io.submarine.cluster.event.ClusterEvent;
 import io.submarine.cluster.internal.event.ClusterEventTemplate;
-import io.submarine.cluster.internal.event.Outbox;
 import io.submarine.cluster.internal.lock.ThreadLocks;
 import io.submarine.cluster.internal.support.caller.CurrentTransaction;
 import io.submarine.cluster.internal.support.caller.ReactiveTransactions;
@@ -230,7 +229,7 @@ final class CacheEvictions implements BeanPostProcessor, BeanFactoryInitializer<
 			// survives a crash, but not a rollback.
 			ClusterEventTemplate events = this.publisher;
 			boolean stored = events != null
-					&& events.storeInOutbox(Outbox.Kind.EVICTION, new Eviction.Batch(this.sender, List.of(eviction)));
+					&& events.storeEviction(new Eviction.Batch(this.sender, List.of(eviction)));
 			PendingCorrections.once((committed) -> {
 				if (!(stored && committed)) {
 					this.outgoing.add(eviction);

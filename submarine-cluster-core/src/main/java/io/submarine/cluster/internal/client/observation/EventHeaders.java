@@ -7,6 +7,7 @@ import io.submarine.cluster.internal.protocol.Event;
 import io.submarine.cluster.internal.protocol.Header;
 import io.submarine.cluster.internal.protocol.Operation;
 import io.submarine.cluster.internal.protocol.TaskEdit;
+import io.submarine.cluster.internal.protocol.TaskKeys;
 
 /**
  * Adds headers, such as the trace context, to all events that a command publishes, and to
@@ -42,11 +43,7 @@ final class EventHeaders {
 	static TaskEdit add(TaskEdit edit, Map<String, String> headers) {
 		TaskEdit.Builder changed = edit.toBuilder();
 		headers.forEach((name, value) -> changed.addHeaders(Header.newBuilder().setName(name).setValue(value)));
-		return stores(edit) ? changed.build() : edit;
-	}
-
-	static boolean stores(TaskEdit edit) {
-		return edit.getAction() == TaskEdit.Action.ENQUEUE || edit.getAction() == TaskEdit.Action.PUT;
+		return TaskKeys.stores(edit) ? changed.build() : edit;
 	}
 
 	private static void add(Operation.Builder operation, Map<String, String> headers) {

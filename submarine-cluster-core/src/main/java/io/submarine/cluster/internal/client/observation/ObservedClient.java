@@ -22,6 +22,7 @@ import io.submarine.cluster.internal.protocol.QueryReply;
 import io.submarine.cluster.internal.protocol.Reply;
 import io.submarine.cluster.internal.protocol.StoredTask;
 import io.submarine.cluster.internal.protocol.TaskEdit;
+import io.submarine.cluster.internal.protocol.TaskKeys;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -43,15 +44,20 @@ public final class ObservedClient {
 
 	public CompletableFuture<Reply> write(String what, Command command, Duration timeout) {
 		if (this.registry.isNoop()) {
-			return this.client.write(what, command, timeout);
+			return send(what, command, timeout);
 		}
 		Map<String, String> headers = new HashMap<>();
 		Observation observation = command.hasPublish()
 				? observations().publish(command.getPublish().getEvent(), headers)
 				: command.hasTaskEdit() ? editObservation(command.getTaskEdit(), headers)
 						: observations().write(operation(command), headers);
-		return observe(observation, () -> this.client.write(what, EventHeaders.add(command, headers), timeout),
-				Reply::getRevision);
+		return observe(observation, () -> send(what, EventHeaders.add(command, headers), timeout), Reply::getRevision);
+	}
+
+	private CompletableFuture<Reply> send(String what, Command command, Duration timeout) {
+		return command.hasPublish()
+				? this.client.precedence().afterEvents(() -> this.client.write(what, command, timeout))
+				: this.client.write(what, command, timeout);
 	}
 
 	/**
@@ -86,7 +92,7 @@ public final class ObservedClient {
 	}
 
 	private Observation editObservation(TaskEdit edit, Map<String, String> headers) {
-		return EventHeaders.stores(edit) ? observations().enqueue(edit.getKey().getType(), headers)
+		return TaskKeys.stores(edit) ? observations().enqueue(edit.getKey().getType(), headers)
 				: observations().write("task", headers);
 	}
 

@@ -1,0 +1,94 @@
+package io.submarine.cluster.internal.outbox;
+
+import java.time.Duration;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.function.Consumer;
+
+import io.submarine.cluster.internal.client.ClusterClient;
+import io.submarine.cluster.internal.protocol.TaskEdit;
+import io.submarine.cluster.internal.protocol.TaskKey;
+import io.submarine.cluster.internal.support.caller.CurrentTransaction;
+import io.submarine.cluster.internal.support.caller.Frame;
+import io.submarine.cluster.internal.support.concurrent.Callbacks;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The outboxes of one cluster, of which each transaction manager has at most one.
+ * Thread-safe.
+ */
+public final class Outboxes {
+
+	private static final Duration SWEEP_TIMEOUT = Duration.ofSeconds(1);
+
+	private final Outbox.Context context;
+
+	private final List<Registered> all = new CopyOnWriteArrayList<>();
+
+	private volatile Consumer<TaskKey> worker = (handler) -> {
+	};
+
+	public Outboxes(ClusterClient client, Duration timeout) {
+		this.context = new Outbox.Context(client, timeout, (handler) -> this.worker.accept(handler));
+	}
+
+	/**
+	 * Adds the outbox of a transaction manager.
+	 * @param name identifies the rows, and must be the same on all instances
+	 * @param manager the unproxied transaction manager
+	 */
+	public Outbox add(String name, Object manager, OutboxTable table) {
+		Outbox outbox = new Outbox(this.context, name, table);
+		this.all.add(new Registered(outbox, manager, table));
+		this.context.client().precedence().relayTasksWith(this::barrier);
+		return outbox;
+	}
+
+	/** Creates an outbox for the events of transactions that have no table. */
+	public EventsInMemory inMemory() {
+		return new EventsInMemory(this.context);
+	}
+
+	/** Sets the receiver of the handlers whose tasks this instance has just relayed. */
+	public void onTasksStored(Consumer<TaskKey> receiver) {
+		this.worker = receiver;
+	}
+
+	/**
+	 * Returns the rows of the calling thread's transaction, or {@code null} unless it is
+	 * in a writable transaction that has an outbox.
+	 */
+	public @Nullable TransactionRows current() {
+		Frame frame = CurrentTransaction.frame();
+		if (frame != null && !frame.isReadOnly()) {
+			for (Registered each : this.all) {
+				if (each.manager().equals(frame.manager())) {
+					TransactionRows rows = frame.join(each.outbox(),
+							() -> new TransactionRows(each.outbox(), each.table()));
+					return rows.accepted ? rows : null;
+				}
+			}
+		}
+		return null;
+	}
+
+	private CompletableFuture<?> barrier(List<TaskEdit> edits) {
+		return CompletableFuture.allOf(this.all.stream()
+			.flatMap((each) -> edits.stream().map(each.outbox()::barrier))
+			.toArray(CompletableFuture<?>[]::new));
+	}
+
+	/** Waits up to a second until the committed tasks of a type have been sent. */
+	public void awaitSweep(String type) {
+		Callbacks.await(CompletableFuture
+			.allOf(this.all.stream().map((each) -> each.outbox().sweep(type)).toArray(CompletableFuture<?>[]::new)),
+				SWEEP_TIMEOUT, (incomplete) -> {
+				});
+	}
+
+	private record Registered(Outbox outbox, Object manager, OutboxTable table) {
+
+	}
+
+}

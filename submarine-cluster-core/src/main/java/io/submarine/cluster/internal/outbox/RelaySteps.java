@@ -1,0 +1,178 @@
+package io.submarine.cluster.internal.outbox;
+
+import java.sql.SQLException;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Set;
+
+import io.submarine.cluster.internal.support.concurrent.Callbacks;
+
+/**
+ * Decides what the relay of one outbox does next. It has no thread and no timer, and only
+ * the relay's thread uses it, except for its {@link #requests}.
+ */
+final class RelaySteps {
+
+	private static final long SWEEP_NANOS = Duration.ofSeconds(5).toNanos();
+
+	private static final long REFILL_NANOS = Duration.ofSeconds(1).toNanos();
+
+	final Requests requests = new Requests();
+
+	final Sender sender;
+
+	private final Outbox.Context context;
+
+	private final Rows table;
+
+	private final RowKeys keys;
+
+	private final Sweeps sweeps;
+
+	private boolean checkedOldRows;
+
+	private long sweepAt;
+
+	RelaySteps(Outbox.Context context, String outbox, Rows table, RowKeys keys) {
+		this.context = context;
+		this.table = table;
+		this.keys = keys;
+		this.sender = new Sender(context, outbox, table, keys);
+		this.sweeps = new Sweeps(context, table, keys, this.sender, this.requests);
+		this.sweepAt = context.nanoTime();
+	}
+
+	/**
+	 * Makes at most one pass for barriers, one for commits, and sends one page of a
+	 * sweep. After a failure, the next step repeats the work.
+	 * @param periodic whether to look for the rows that other instances have left
+	 */
+	void step(boolean periodic) throws SQLException {
+		try {
+			checkOldRows();
+			pass(this.requests.take(true));
+			pass(this.requests.take(false));
+			if (periodic && this.context.nanoTime() - this.sweepAt >= 0) {
+				sweepAllKinds();
+			}
+			this.requests.takeSweeps().forEach((kind, done) -> {
+				var _ = this.sweeps.request(kind).whenComplete(Callbacks.completing(done));
+			});
+			this.sweeps.sendPage();
+			if (this.sweeps.refilled) {
+				this.sweeps.refilled = false;
+				this.sweepAt = this.context.nanoTime() + Math.min(REFILL_NANOS, this.sweepAt - this.context.nanoTime());
+			}
+			// Otherwise, the deletion runs while the next command is in flight.
+			if (isIdle()) {
+				this.sender.deleteIfDue();
+			}
+		}
+		catch (SQLException ex) {
+			this.sender.forgetAcknowledgments();
+			throw ex;
+		}
+	}
+
+	/** Returns whether no rows are waiting to be sent now. */
+	private boolean isIdle() {
+		return this.requests.isEmpty() && this.sweeps.nanosUntilPage() > 0;
+	}
+
+	/** Returns whether everything that was requested has been sent. */
+	boolean isDone() {
+		return this.requests.isEmpty() && this.sweeps.nanosUntilPage() == Long.MAX_VALUE;
+	}
+
+	/** Returns the time until the next step has work, if ever. */
+	long nanosUntilStep(boolean periodic) {
+		long sweep = periodic ? this.sweepAt - this.context.nanoTime() : Long.MAX_VALUE;
+		return this.requests.isEmpty()
+				? Math.min(sweep, Math.min(this.sweeps.nanosUntilPage(), this.sender.nanosUntilDeletion())) : 0;
+	}
+
+	/** Format level 2 has stored rows without keys, which no pass can find. */
+	private void checkOldRows() throws SQLException {
+		if (!this.checkedOldRows) {
+			this.sweeps.oldTasks = this.table.last(RowKeys.OLD_TASKS) != 0;
+			if (this.sweeps.oldTasks) {
+				var _ = this.sweeps.request(RowKeys.OLD_TASKS);
+			}
+			if (this.table.ofKind(RowKeys.EVENT, 0, Long.MAX_VALUE, 1).stream().anyMatch((row) -> row.group() == 0)) {
+				var _ = this.sweeps.requestCrowded(RowKeys.EVENT);
+			}
+			this.checkedOldRows = true;
+		}
+	}
+
+	private void sweepAllKinds() throws SQLException {
+		Set<String> kinds = new LinkedHashSet<>(this.table.kinds());
+		this.sweepAt = this.context.nanoTime() + SWEEP_NANOS;
+		this.sender.fullKinds.retainAll(kinds);
+		this.sweeps.oldTasks &= kinds.contains(RowKeys.OLD_TASKS);
+		if (!this.sender.fullKinds.isEmpty() && !this.sweeps.oldTasks) {
+			kinds.add(Sweeps.CONTROLS);
+		}
+		for (String kind : kinds) {
+			var _ = this.sweeps.request(kind);
+		}
+	}
+
+	private void pass(List<Request> batch) throws SQLException {
+		try {
+			passOrHalve(batch);
+		}
+		catch (SQLException | RuntimeException ex) {
+			batch.forEach(this.requests::repeat);
+			throw ex;
+		}
+	}
+
+	/** Halves a batch to find the requests whose keys have too many rows for a pass. */
+	private void passOrHalve(List<Request> batch) throws SQLException {
+		List<Request> open = new ArrayList<>(batch);
+		open.removeIf(this::leaveToSweep);
+		if (open.isEmpty() || new Pass(this.table, this.keys, this.sender, open).run()) {
+			return;
+		}
+		if (open.size() == 1) {
+			open.getFirst().follow(this.sweeps.requestCrowded(open.getFirst().kind()));
+		}
+		else {
+			passOrHalve(open.subList(0, open.size() / 2));
+			passOrHalve(open.subList(open.size() / 2, open.size()));
+		}
+	}
+
+	private boolean leaveToSweep(Request request) {
+		Row row = request.rows().getFirst();
+		if (this.sweeps.oldTasks && RowKeys.isType(row.kind())) {
+			var _ = this.sweeps.request(RowKeys.OLD_TASKS).whenComplete((sent, failure) -> {
+				if (failure != null) {
+					request.done().completeExceptionally(failure);
+				}
+				this.requests.repeat(request);
+			});
+			return true;
+		}
+		if (request.barrier() || this.keys.isControl(row)) {
+			return false;
+		}
+		if (this.sweeps.isCrowded(row.kind())) {
+			request.follow(this.sweeps.request(row.kind()));
+			return true;
+		}
+		return this.sender.isRefused(row) && request.done().complete(true);
+	}
+
+	/** Gives up all work. The rows remain in the table. */
+	void abandon(RuntimeException cause) {
+		this.sender.forgetAcknowledgments();
+		this.checkedOldRows = false;
+		this.sweeps.clear().forEach((done) -> done.completeExceptionally(cause));
+		this.requests.clear().forEach((done) -> done.completeExceptionally(cause));
+	}
+
+}
