@@ -23,24 +23,25 @@ import io.submarine.cluster.metadata.WatchOptions;
  * the asynchronous methods complete without waiting for the commit. A failure after the
  * commit is logged, and no exception is thrown.
  * <p>
- * In a writable JDBC or JPA transaction whose database has the table
- * {@code submarine_outbox}, the event is inserted into that table. If the insert fails,
- * all methods throw Spring's {@code DataAccessException}. If the transaction commits, the
- * event is published once, even if the process crashes or the cluster is unavailable at
- * that time. The committing thread waits up to the operation timeout for the publication,
- * also after an asynchronous call. If that attempt fails, events that the thread later
- * publishes without the outbox can arrive first.
+ * In a writable JDBC or JPA transaction, the event is inserted into the table
+ * {@code submarine_outbox}. If the insert fails, all methods throw Spring's
+ * {@code DataAccessException}. If the transaction commits, the event is published once,
+ * even if the process crashes or the cluster is unavailable at that time. The commit does
+ * not wait for the publication. Instead, the later events and lock releases of this
+ * instance do, which can delay them by up to another operation timeout.
  * <p>
- * In any other transaction, the event is kept in memory and retried after the commit, so
- * it can arrive twice. If the event is lost, for example in a crash, listeners receive a
+ * In any other transaction, the event is kept in memory and retried after the commit. It
+ * can arrive twice if this instance is disconnected while other instances publish 10,000
+ * such events. If the event is lost, for example in a crash, listeners receive a
  * {@link io.submarine.cluster.FeedGap}. If the cluster has been unreachable for six
  * seconds, that gap cannot be guaranteed, so the commit fails with a
  * {@link io.submarine.cluster.NotAppliedException}.
  * <p>
- * Use {@link #immediately()} to publish regardless of the transaction. A reactive
- * transaction cannot be detected. If the application has a reactive transaction manager,
- * any other call from reactive code therefore fails with a
- * {@link io.submarine.cluster.NotAppliedException}.
+ * An ordinary method cannot tell which reactive transaction it belongs to. On a
+ * non-blocking thread, the event is therefore kept in memory until all open reactive
+ * transactions have ended, for up to the operation timeout, and the call returns revision
+ * 0. <b>A rollback does not discard such an event.</b> Use {@link #immediately()} to
+ * publish regardless of any transaction.
  */
 public interface ClusterEventPublisher {
 

@@ -13,10 +13,18 @@ import io.submarine.cluster.ReadFailedException;
  * {@code <spring.application.name>/}.
  * <p>
  * Inside a writable database transaction, {@link #enqueue}, {@link #put} and
- * {@link #cancel} take effect if and only if that transaction commits. The other methods
- * take effect immediately. A reactive transaction cannot be detected. If the application
- * has a reactive transaction manager, reactive code must therefore call these three
- * methods on {@link #immediately()}.
+ * {@link #cancel} take effect if and only if that transaction commits. So do the other
+ * changes if the transaction has already changed the same task. Otherwise, they take
+ * effect immediately. Reads do not see the changes of an open transaction.
+ * <p>
+ * A call that names an ID or a group follows all changes that transactions of this
+ * application have committed for them, on any instance. It fails if these changes cannot
+ * be applied within the operation timeout. A list waits for them for up to a second.
+ * <p>
+ * A reactive transaction cannot be detected. If the application has a reactive
+ * transaction manager, those three methods therefore require {@link #immediately()} on a
+ * non-blocking thread, and outside a JDBC transaction while any reactive transaction is
+ * open.
  * <p>
  * Implementations are thread-safe, and the methods block. A change throws a
  * {@link NotAppliedException} if it was rejected, for example with the reason

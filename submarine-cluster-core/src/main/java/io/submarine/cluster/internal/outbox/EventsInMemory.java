@@ -80,13 +80,15 @@ public final class EventsInMemory implements Rows {
 
 	@Override
 	public synchronized @Nullable ByteString content(long id) {
-		return (this.byId.get(id) instanceof Row row) ? row.content() : null;
+		Row row = this.byId.get(id);
+		return (row != null) ? row.content() : null;
 	}
 
 	@Override
 	public synchronized boolean delete(List<Long> ids) {
 		for (long id : ids) {
-			if (this.byId.remove(id) instanceof Row row) {
+			Row row = this.byId.remove(id);
+			if (row != null) {
 				this.rows.remove(row.seq());
 			}
 		}

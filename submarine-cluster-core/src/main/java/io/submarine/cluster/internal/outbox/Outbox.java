@@ -207,7 +207,8 @@ public final class Outbox {
 			this.steps.abandon(notRelayed(cause));
 		}
 		this.table.close();
-		if (this.stopped instanceof CompletableFuture<Boolean> finished) {
+		CompletableFuture<Boolean> finished = this.stopped;
+		if (finished != null) {
 			finished.complete(true);
 		}
 	}

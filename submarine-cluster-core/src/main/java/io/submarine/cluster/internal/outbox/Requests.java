@@ -41,12 +41,9 @@ final class Requests {
 	}
 
 	/** Queues a request again, unless it has ended. */
-	void repeat(Request request) {
+	synchronized void repeat(Request request) {
 		if (!request.done().isDone()) {
-			CompletableFuture<Boolean> done = add(request);
-			if (!done.equals(request.done())) {
-				request.follow(done);
-			}
+			(request.barrier() ? this.barriers : this.commits).add(request);
 		}
 	}
 

@@ -203,7 +203,8 @@ final class Sender {
 			// too.
 			scheduleDeletion(row.id(), (this.keys.groupOf(row) != 0) ? 0 : DELETE_NANOS);
 			TaskEdit edit = sent.getOperation().getTaskEdit();
-			if (invalid.get(row.id()) instanceof Failure failure) {
+			Failure failure = invalid.get(row.id());
+			if (failure != null) {
 				logInvalid(sent.getOperation(), failure);
 			}
 			else if (edit.hasKey() && edit.getDelayMillis() == 0 && reply.getSettled() > 0) {

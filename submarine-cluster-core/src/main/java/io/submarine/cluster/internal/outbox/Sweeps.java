@@ -81,7 +81,8 @@ final class Sweeps {
 	}
 
 	boolean isCrowded(String kind) {
-		return this.running.get(kind) instanceof Sweep sweep && sweep.crowded;
+		Sweep sweep = this.running.get(kind);
+		return sweep != null && sweep.crowded;
 	}
 
 	/** Returns the time until {@link #sendPage} has work, if ever. */

@@ -191,7 +191,7 @@ public final class TaskTemplate implements ClusterTasks {
 		if (rows != null) {
 			addRow(rows, edit);
 		}
-		else if (this.transactional && CurrentTransaction.frame() instanceof Frame frame && !frame.isReadOnly()) {
+		else if (this.transactional && isInWritableTransaction()) {
 			throw invalid("The change of " + TaskKeys.describe(edit.getKey()) + " cannot be part of the current "
 					+ "transaction, which has no outbox. The outbox needs the table submarine_outbox, and a JDBC or JPA "
 					+ "transaction manager that is a bean. With a routing DataSource, only the default target has an "
@@ -207,9 +207,15 @@ public final class TaskTemplate implements ClusterTasks {
 		return edit.getKey().getId();
 	}
 
+	private static boolean isInWritableTransaction() {
+		Frame frame = CurrentTransaction.frame();
+		return frame != null && !frame.isReadOnly();
+	}
+
 	/** A direct call would not find a task that the caller's transaction has stored. */
 	private void control(TaskEdit edit) {
-		if (currentRows() instanceof TransactionRows rows && rows.hasChanged(edit.getKey())) {
+		TransactionRows rows = currentRows();
+		if (rows != null && rows.hasChanged(edit.getKey())) {
 			addRow(rows, edit);
 		}
 		else {
