@@ -69,6 +69,7 @@ final class DeferredEvents {
 
 	/** Sends the waiting events for up to five seconds. */
 	void flush() {
+		this.reactive.flush();
 		this.outbox.flush();
 	}
 
