@@ -53,7 +53,7 @@ class RelaySimulationTests {
 
 		Run(long seed) {
 			this.random = new SplittableRandom(seed);
-			this.world = new RelayWorld(seed, this.random.nextBoolean() ? 3_000 : 1 << 20);
+			this.world = new RelayWorld(seed, this.random.nextBoolean() ? 1_200 : 1 << 20);
 			this.generations = chance(4) ? 3 : 0;
 			for (int i = 0; i < 3; i++) {
 				this.relays.add(this.world.newRelay());
