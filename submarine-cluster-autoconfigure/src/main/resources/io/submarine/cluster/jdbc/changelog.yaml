@@ -1,8 +1,8 @@
-# Creates the tables for the database mode of Submarine Cluster. Include this file in your Liquibase changelog.
+# Creates or upgrades the tables of Submarine Cluster. Include this file in your Liquibase changelog.
 # Liquibase rejects a change set whose file has changed, so every change of a schema file needs new IDs.
 databaseChangeLog:
   - changeSet:
-      id: create-log-tables-postgresql-4
+      id: create-log-tables-postgresql-5
       author: submarine-cluster
       dbms: postgresql
       changes:
@@ -11,7 +11,7 @@ databaseChangeLog:
             relativeToChangelogFile: true
             stripComments: true
   - changeSet:
-      id: create-log-tables-mysql
+      id: create-log-tables-mysql-2
       author: submarine-cluster
       dbms: mysql,mariadb
       changes:
@@ -20,7 +20,7 @@ databaseChangeLog:
             relativeToChangelogFile: true
             stripComments: true
   - changeSet:
-      id: create-log-tables-h2
+      id: create-log-tables-h2-2
       author: submarine-cluster
       dbms: h2
       changes:

@@ -1,4 +1,4 @@
--- The tables for the database mode of Submarine Cluster on MySQL and MariaDB.
+-- Creates the tables of Submarine Cluster on MySQL and MariaDB, or upgrades those of an earlier release.
 -- With Flyway, copy this file into a migration. With Liquibase, include changelog.yaml from this directory.
 
 CREATE TABLE IF NOT EXISTS submarine_head (
@@ -32,7 +32,21 @@ CREATE TABLE IF NOT EXISTS submarine_outbox (
 	kind VARCHAR(32) NOT NULL,
 	seq BIGINT NOT NULL AUTO_INCREMENT,
 	content LONGBLOB NOT NULL,
+	task BIGINT,
+	task_group BIGINT,
 	PRIMARY KEY (id),
 	KEY (seq),
-	KEY (name, kind, seq)
+	KEY (name, kind, seq),
+	KEY submarine_outbox_task (task, seq),
+	KEY submarine_outbox_group (task_group, seq)
 ) ENGINE = InnoDB DEFAULT CHARACTER SET utf8mb4 COLLATE utf8mb4_bin;
+
+-- MySQL has no ADD COLUMN IF NOT EXISTS.
+SET @submarine_outbox_upgrade = IF(EXISTS (SELECT 1 FROM information_schema.columns
+		WHERE table_schema = DATABASE() AND table_name = 'submarine_outbox' AND column_name = 'task'),
+	'DO 0',
+	'ALTER TABLE submarine_outbox ADD task BIGINT, ADD task_group BIGINT,
+		ADD KEY submarine_outbox_task (task, seq), ADD KEY submarine_outbox_group (task_group, seq)');
+PREPARE submarine_outbox_upgrade FROM @submarine_outbox_upgrade;
+EXECUTE submarine_outbox_upgrade;
+DEALLOCATE PREPARE submarine_outbox_upgrade;

@@ -33,8 +33,8 @@ final class Layers {
 			List.of("internal.client"),
 			// The features
 			List.of("metadata", "event", "member", "lock", "job", "task", "topic", "workbench", "internal.store",
-					"internal.event", "internal.outbox", "internal.member", "internal.lock", "internal.task", "internal.topic",
-					"internal.workbench"),
+					"internal.event", "internal.outbox", "internal.member", "internal.lock", "internal.task",
+					"internal.topic", "internal.workbench"),
 			// The lifecycle and the configuration of an instance
 			List.of("internal.instance", "internal.properties"),
 			// Support for other libraries

@@ -93,15 +93,6 @@ class DatabaseModeConfigurationTests {
 	}
 
 	@Test
-	void propertiesOfDatabaseModeAreReportedAsIgnoredWithAServerList(CapturedOutput log) {
-		application()
-			.withPropertyValues("submarine.server.addr=localhost:" + FreePorts.next(), "submarine.cluster.role=client",
-					"submarine.cluster.database.initialize-schema=never")
-			.run((context) -> assertThat(context).hasNotFailed());
-		assertThat(log).contains("Ignoring submarine.cluster.database.initialize-schema");
-	}
-
-	@Test
 	void multipleDataSourcesRequireTheClusterDataSourceQualifier(CapturedOutput log) {
 		ApplicationContextRunner application = application()
 			.withBean("one", DataSource.class, DatabaseModeConfigurationTests::h2)
@@ -215,15 +206,6 @@ class DatabaseModeConfigurationTests {
 		finally {
 			process.destroyForcibly();
 		}
-	}
-
-	@Test
-	void sharedPropertyIsNotReportedAsIgnoredIfTheOtherClusterUsesIt(CapturedOutput log) {
-		application().withUserConfiguration(Qualified.class)
-			.withPropertyValues("workbench.server.addr=localhost:" + FreePorts.next(),
-					"submarine.cluster.database.initialize-schema=always", "submarine.cluster.await-quorum=0")
-			.run((context) -> assertThat(context).hasNotFailed());
-		assertThat(log).doesNotContain("Ignoring submarine.cluster");
 	}
 
 	private ApplicationContextRunner application() {

@@ -49,7 +49,7 @@ final class Connections {
 		this.maintenance = new Statements(source("maintenance", limited), MAINTENANCE_TIMEOUT_SECONDS, false, clock);
 	}
 
-	private static boolean isHikari(DataSource source) {
+	static boolean isHikari(DataSource source) {
 		try {
 			Class.forName("com.zaxxer.hikari.util.Credentials", false, Connections.class.getClassLoader());
 			return PrivatePool.canCopy(source);

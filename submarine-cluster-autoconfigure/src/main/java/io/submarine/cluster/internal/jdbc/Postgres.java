@@ -9,9 +9,8 @@ import java.sql.Statement;
 import java.util.ArrayList;
 import java.util.List;
 
-import org.jspecify.annotations.Nullable;
-
 import io.submarine.cluster.internal.sqllog.Written;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The statements that only PostgreSQL needs.
@@ -25,7 +24,7 @@ public final class Postgres {
 	 * the standby. Session settings cannot be used, because PgBouncer does not preserve
 	 * them.
 	 */
-	private static final String DURABLE_COMMIT = "set_config('client_min_messages', 'warning', true),"
+	static final String DURABLE_COMMIT = "set_config('client_min_messages', 'warning', true),"
 			+ " CASE WHEN current_setting('synchronous_commit') IN ('off', 'local')"
 			+ " THEN set_config('synchronous_commit', 'on', true) END";
 
@@ -139,7 +138,7 @@ public final class Postgres {
 	 * source file identifies it, which requires reflection because the driver is
 	 * optional.
 	 */
-	private static boolean mayReportCanceledWait(SQLWarning warning) {
+	static boolean mayReportCanceledWait(SQLWarning warning) {
 		if (!"01000".equals(warning.getSQLState())) {
 			return false;
 		}
@@ -159,6 +158,10 @@ public final class Postgres {
 		if (!competing.isEmpty()) {
 			throw competingTables(competing);
 		}
+		checkNoRestore(statements);
+	}
+
+	static void checkNoRestore(Statements statements) throws SQLException {
 		if (statements.finds(
 				"SELECT 1 FROM pg_stat_activity WHERE datname = current_database() AND application_name = 'pg_restore'")) {
 			throw SqlFailure.RESTORING.exception("pg_restore is connected");

@@ -25,7 +25,8 @@ record Schema(String file, String url) {
 	static final String FILES = "io/submarine/cluster/jdbc/schema-*.sql";
 
 	/**
-	 * The tables in the order of their statements in the DDL files.
+	 * The tables in the order of their statements in the DDL files. {@link OutboxSchema}
+	 * is responsible for the columns that an earlier outbox lacks.
 	 */
 	private static final List<Table> TABLES = List.of(new Table("submarine_head", "name", "name"),
 			new Table("submarine_log", "name, idx, tag, writer, time_ms, content", "name, idx"),
@@ -100,8 +101,8 @@ record Schema(String file, String url) {
 		if (isPostgres()) {
 			Postgres.checkBeforeCreation(statements, cluster);
 		}
-		List<String> ddl = ddl();
-		for (int i = 0; i < TABLES.size() + (isPostgres() ? 1 : 0); i++) {
+		List<String> ddl = ddl().stream().filter((each) -> each.matches("(?s)CREATE (TABLE|OR REPLACE) .*")).toList();
+		for (int i = 0; i < ddl.size(); i++) {
 			try {
 				statements.execute(ddl.get(i));
 			}
@@ -130,7 +131,7 @@ record Schema(String file, String url) {
 	 * the end of a line. On PostgreSQL, the function and the revocation follow the
 	 * tables.
 	 */
-	private List<String> ddl() {
+	List<String> ddl() {
 		return Stream.of(read().replaceAll("(?m)^--.*$", "").strip().split("(?m);$")).map(String::strip).toList();
 	}
 

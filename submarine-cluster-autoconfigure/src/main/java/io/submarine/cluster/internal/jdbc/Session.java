@@ -4,6 +4,7 @@ import java.sql.Connection;
 import java.sql.PreparedStatement;
 import java.sql.SQLException;
 import java.sql.SQLFeatureNotSupportedException;
+import java.sql.Statement;
 import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.HashMap;
@@ -39,6 +40,7 @@ final class Session {
 	 * Applies the settings, and returns the kind of the database.
 	 */
 	Schema configure() throws SQLException {
+		Schema schema = Schema.of(this.connection);
 		try {
 			int before = this.connection.getNetworkTimeout();
 			// The database has one more second to confirm the timeout of a statement.
@@ -52,7 +54,6 @@ final class Session {
 			this.connection.setAutoCommit(true);
 			this.undo.push(() -> this.connection.setAutoCommit(false));
 		}
-		Schema schema = Schema.of(this.connection);
 		// A poll must never see a row that is then rolled back. PostgreSQL has no dirty
 		// reads.
 		if (!schema.isPostgres()
@@ -81,6 +82,20 @@ final class Session {
 			return created;
 		}
 		return statement;
+	}
+
+	/** Runs work on a plain statement with the timeout, and closes that statement. */
+	<T> T withStatement(Statements.Work<Statement, T> work) throws SQLException {
+		try (Statement statement = this.connection.createStatement()) {
+			int before = statement.getQueryTimeout();
+			statement.setQueryTimeout(this.timeoutSeconds);
+			try {
+				return work.apply(statement);
+			}
+			finally {
+				attempt(() -> statement.setQueryTimeout(before));
+			}
+		}
 	}
 
 	/**

@@ -4,7 +4,6 @@ import java.sql.SQLException;
 import java.sql.SQLTimeoutException;
 
 import io.submarine.cluster.internal.sqllog.LogStoreException.Problem;
-
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -14,7 +13,7 @@ enum SqlFailure {
 
 	DUPLICATE_KEY, ROLLED_BACK, NO_TABLE, NO_COLUMN, NO_PRIVILEGE, READ_ONLY, LOGIN, NO_SCHEMA, CONNECTION_LIMIT,
 	UNREACHABLE, NO_PRIMARY_KEY, UNCONFIRMED, COMPETING_TABLES, RESTORING, TIMEOUT, HEAD_LOCKED, DISK_FULL,
-	PACKET_LIMIT, OTHER;
+	PACKET_LIMIT, OUTDATED_OUTBOX, OTHER;
 
 	/** The prefix of the SQL states that name a constant of this enum. */
 	private static final String OWN_STATE = "submarine:";
@@ -85,7 +84,8 @@ enum SqlFailure {
 		return switch (this) {
 			case NO_TABLE -> Problem.MISSING_TABLES;
 			case READ_ONLY -> Problem.READ_ONLY;
-			case NO_COLUMN, NO_PRIVILEGE, LOGIN, NO_SCHEMA, COMPETING_TABLES, PACKET_LIMIT -> Problem.MISCONFIGURED;
+			case NO_COLUMN, NO_PRIVILEGE, LOGIN, NO_SCHEMA, COMPETING_TABLES, PACKET_LIMIT, OUTDATED_OUTBOX ->
+				Problem.MISCONFIGURED;
 			default -> Problem.UNAVAILABLE;
 		};
 	}
@@ -111,6 +111,7 @@ enum SqlFailure {
 			case DISK_FULL -> "The disk of the database is full";
 			case PACKET_LIMIT -> "A statement is larger than the database allows";
 			case NO_COLUMN -> "A table of the cluster does not have the expected columns";
+			case OUTDATED_OUTBOX -> "The table submarine_outbox is from an earlier release";
 			case NO_PRIVILEGE -> "The database user lacks a privilege";
 			case READ_ONLY -> "The database is read-only";
 			case LOGIN -> "The database rejected the login";
@@ -144,6 +145,9 @@ enum SqlFailure {
 			case NO_PRIVILEGE -> create + " if they do not exist. Grant SELECT, INSERT, UPDATE and DELETE on "
 					+ "submarine_head, submarine_log, submarine_snapshot and submarine_outbox. On PostgreSQL, also "
 					+ "grant EXECUTE on the function submarine_next." + (running ? "" : " " + SELECT_SCHEMA);
+			case OUTDATED_OUTBOX -> ("Run the file %s from the jar submarine-cluster-autoconfigure as the owner of the "
+					+ "table, for example in a new migration. It keeps the existing rows.")
+				.formatted(schemaFile);
 			case RESTORING -> "Wait until the restore has finished.";
 			case HEAD_LOCKED -> "No instance can write until that session's transaction ends. Find the oldest "
 					+ "transaction in information_schema.innodb_trx, and end it.";
@@ -155,7 +159,7 @@ enum SqlFailure {
 			case NO_SCHEMA -> "Check that the database and the schema exist, and that the user may use them."
 					+ (running ? "" : " " + SELECT_SCHEMA);
 			case CONNECTION_LIMIT ->
-				"The cluster needs up to four connections per instance in addition to the application's pool. "
+				"The cluster needs up to five connections per instance in addition to the application's pool. "
 						+ "Lower spring.datasource.hikari.maximum-pool-size, or raise the limit of the database or its user.";
 			case UNREACHABLE ->
 				"Check that the database is running, and that this instance can reach it at the URL of the DataSource.";

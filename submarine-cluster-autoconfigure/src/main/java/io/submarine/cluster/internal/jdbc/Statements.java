@@ -5,6 +5,7 @@ import java.sql.PreparedStatement;
 import java.sql.ResultSet;
 import java.sql.SQLException;
 import java.sql.SQLTimeoutException;
+import java.sql.Statement;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -187,22 +188,38 @@ final class Statements {
 		}, parameters);
 	}
 
+	/** Runs work that executes a prepared query and reads its results. */
+	<T> T read(String statement, Work<PreparedStatement, T> work, Object... parameters) throws SQLException {
+		return run(statement, false, MAX_ATTEMPTS, work, parameters);
+	}
+
+	/**
+	 * Runs work that executes SQL with literal values. Unlike other statements, that SQL
+	 * is not kept for reuse.
+	 */
+	<T> T withStatement(Work<Statement, T> work) throws SQLException {
+		return repeat(MAX_ATTEMPTS, (current) -> current.withStatement(work));
+	}
+
 	private <T> T run(String statement, boolean durable, int attempts, Work<PreparedStatement, T> work,
 			Object... parameters) throws SQLException {
+		return repeat(attempts, (current) -> {
+			// The server's timeout does not cover a commit's wait for the standby.
+			PreparedStatement prepared = current.prepare(statement, durable, durable || !this.direct);
+			boolean large = false;
+			for (int i = 0; i < parameters.length; i++) {
+				large |= parameters[i] instanceof byte[] bytes && bytes.length > BUFFERED_BYTES;
+				prepared.setObject(i + 1, parameters[i]);
+			}
+			return large ? runDetached(current, new FutureTask<>(() -> work.apply(prepared))) : work.apply(prepared);
+		});
+	}
+
+	/** Repeats work for as long as the database rolls it back because of a conflict. */
+	private <T> T repeat(int attempts, Work<Session, T> work) throws SQLException {
 		for (int attempt = 1;; attempt++) {
 			try {
-				return withSession((current) -> {
-					// The server's timeout does not cover a commit's wait for the
-					// standby.
-					PreparedStatement prepared = current.prepare(statement, durable, durable || !this.direct);
-					boolean large = false;
-					for (int i = 0; i < parameters.length; i++) {
-						large |= parameters[i] instanceof byte[] bytes && bytes.length > BUFFERED_BYTES;
-						prepared.setObject(i + 1, parameters[i]);
-					}
-					return large ? runDetached(current, new FutureTask<>(() -> work.apply(prepared)))
-							: work.apply(prepared);
-				});
+				return withSession(work);
 			}
 			catch (SQLException ex) {
 				if (SqlFailure.of(ex) != SqlFailure.ROLLED_BACK || attempt == attempts) {

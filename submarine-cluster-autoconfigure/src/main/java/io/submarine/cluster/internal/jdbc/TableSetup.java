@@ -54,6 +54,7 @@ record TableSetup(String name, boolean createSchema) {
 			sql.schema.revokeWebAccess(statements);
 		}
 		sql.schema.checkWritable(statements);
+		OutboxSchema.requireCurrent(statements, this.createSchema);
 		// No cluster has an empty name, so this checks the privileges without a lock.
 		statements.tryInsert(sql.append, sql.appendParameters("", new RowId(0, 0), 0, 0, new byte[0]));
 		if (!statements.finds(LogSql.HEAD, this.name)) {

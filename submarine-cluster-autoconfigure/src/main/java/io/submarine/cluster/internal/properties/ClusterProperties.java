@@ -162,10 +162,11 @@ public record ClusterProperties(@DefaultValue("true") boolean enabled, @DefaultV
 	}
 
 	/**
-	 * Settings for database mode.
+	 * Settings for the tables in the application's database.
 	 *
-	 * @param initializeSchema Whether a server creates missing tables at startup in
-	 * database mode. Use 'never' if your migrations create the tables.
+	 * @param initializeSchema Whether the library creates missing tables and upgrades
+	 * outdated tables at startup. Outside of database mode, the only table is the outbox.
+	 * Use 'never' if your migrations manage the tables.
 	 */
 	public record Database(@DefaultValue("always") InitializeSchema initializeSchema) {
 

@@ -9,21 +9,18 @@ import java.util.stream.Stream;
 import javax.sql.DataSource;
 
 import io.submarine.cluster.ClusterStartException;
+import io.submarine.cluster.internal.jdbc.DatabaseInitializers;
 import io.submarine.cluster.internal.properties.ClusterName;
 import io.submarine.cluster.internal.properties.DefaultAddress;
 import io.submarine.cluster.internal.support.concurrent.Loggers;
 import org.slf4j.Logger;
 
 import org.springframework.aop.scope.ScopedProxyUtils;
-import org.springframework.beans.factory.BeanCreationException;
-import org.springframework.beans.factory.BeanCurrentlyInCreationException;
 import org.springframework.beans.factory.BeanFactoryUtils;
 import org.springframework.beans.factory.NoSuchBeanDefinitionException;
 import org.springframework.beans.factory.NoUniqueBeanDefinitionException;
 import org.springframework.beans.factory.config.ConfigurableListableBeanFactory;
-import org.springframework.boot.sql.init.dependency.DatabaseInitializerDetector;
 import org.springframework.core.env.Environment;
-import org.springframework.core.io.support.SpringFactoriesLoader;
 import org.springframework.jdbc.datasource.TransactionAwareDataSourceProxy;
 import org.springframework.jdbc.datasource.lookup.AbstractRoutingDataSource;
 import org.springframework.util.ClassUtils;
@@ -40,8 +37,6 @@ public record ApplicationDatabase(ClusterName name, ConfigurableListableBeanFact
 		Class<? extends Annotation> qualifier) {
 
 	private static final Logger log = Loggers.get(ApplicationDatabase.class);
-
-	private static final String DETECTOR = "org.springframework.boot.sql.init.dependency.DatabaseInitializerDetector";
 
 	/**
 	 * The bean with which DevTools shuts down an in-memory database.
@@ -99,46 +94,12 @@ public record ApplicationDatabase(ClusterName name, ConfigurableListableBeanFact
 		return (byDefault ? "The default of " : "") + this.name.addressProperty();
 	}
 
-	/**
-	 * Runs Flyway, Liquibase and the other initializers, unless one of them is waiting
-	 * for the cluster to start.
-	 */
 	void runInitializers() {
-		List<String> initializers = isPresent(DETECTOR) ? Initializers.detect(this.beans, this.environment) : List.of();
-		if (initializers.stream().anyMatch(this.beans::isCurrentlyInCreation)) {
-			return;
-		}
-		for (String initializer : initializers) {
-			try {
-				this.beans.getBean(initializer);
-			}
-			catch (BeanCreationException ex) {
-				if (!ex.contains(BeanCurrentlyInCreationException.class)) {
-					throw ex;
-				}
-				log.debug("The initializer '{}' depends on the bean that is starting the cluster", initializer, ex);
-			}
-		}
+		DatabaseInitializers.run(this.beans, this.environment);
 	}
 
 	private boolean isPresent(String type) {
 		return ClassUtils.isPresent(type, this.beans.getBeanClassLoader());
-	}
-
-	/**
-	 * Isolates the optional dependency on spring-boot-sql.
-	 */
-	private static final class Initializers {
-
-		static List<String> detect(ConfigurableListableBeanFactory beans, Environment environment) {
-			return SpringFactoriesLoader.forDefaultResourceLocation(beans.getBeanClassLoader())
-				.load(DatabaseInitializerDetector.class,
-						SpringFactoriesLoader.ArgumentResolver.of(Environment.class, environment))
-				.stream()
-				.flatMap((detector) -> detector.detect(beans).stream())
-				.toList();
-		}
-
 	}
 
 	/**

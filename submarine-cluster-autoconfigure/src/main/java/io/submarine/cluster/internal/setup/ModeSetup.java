@@ -4,7 +4,6 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.function.Function;
 import java.util.function.Supplier;
-import java.util.stream.Stream;
 
 import io.submarine.cluster.ClusterStartException;
 import io.submarine.cluster.ServerAddress;
@@ -32,16 +31,6 @@ public interface ModeSetup {
 		String database = databaseName(name, environment);
 		return (database != null) ? new DatabaseSetup(name, database, environment, properties)
 				: new ServerListSetup(name, ServerAddresses.read(environment, property), environment, properties);
-	}
-
-	/**
-	 * Returns whether any cluster of this instance uses database mode, whose properties
-	 * both clusters share.
-	 */
-	static boolean anyClusterUsesDatabase(Environment environment) {
-		return Stream.of(ClusterName.values())
-			.filter((name) -> name.isEnabled(environment))
-			.anyMatch((name) -> databaseName(name, environment) != null);
 	}
 
 	/**

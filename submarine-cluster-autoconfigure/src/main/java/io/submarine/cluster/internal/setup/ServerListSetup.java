@@ -15,9 +15,7 @@ import io.submarine.cluster.internal.properties.ClusterProperties;
 import io.submarine.cluster.internal.properties.DefaultAddress;
 import io.submarine.cluster.internal.properties.ServerAddresses;
 import io.submarine.cluster.internal.sqllog.ClusterTables;
-import io.submarine.cluster.internal.support.concurrent.Loggers;
 import org.jspecify.annotations.Nullable;
-import org.slf4j.Logger;
 
 import org.springframework.boot.cloud.CloudPlatform;
 import org.springframework.core.env.Environment;
@@ -27,8 +25,6 @@ import org.springframework.core.env.Environment;
  */
 record ServerListSetup(ClusterName name, List<ServerAddress> servers, Environment environment,
 		ClusterProperties properties) implements ModeSetup {
-
-	private static final Logger log = Loggers.get(ServerListSetup.class);
 
 	private static final Duration NAME_TIMEOUT = Duration.ofSeconds(30);
 
@@ -81,11 +77,6 @@ record ServerListSetup(ClusterName name, List<ServerAddress> servers, Environmen
 		}
 		if (role.embedded()) {
 			return;
-		}
-		String schema = this.name.property("database.initialize-schema");
-		if (this.environment.containsProperty(schema) && !ModeSetup.anyClusterUsesDatabase(this.environment)) {
-			log.warn("Ignoring {} because {} is a server list. That property only applies to database mode, which you "
-					+ "enable with a value such as 'database:shop'.", schema, this.name.addressProperty());
 		}
 		if (data != null && CloudPlatform.KUBERNETES.isActive(this.environment)) {
 			deployment.checkSignal();

@@ -8,6 +8,7 @@ import java.util.Map;
 import java.util.UUID;
 
 import io.submarine.cluster.internal.check.PropertyCheck;
+import io.submarine.cluster.internal.integration.outbox.OutboxNames;
 import io.submarine.cluster.internal.properties.ClusterName;
 import io.submarine.cluster.internal.properties.ClusterProperties;
 import io.submarine.cluster.internal.properties.InterpreterProperties;
@@ -62,7 +63,7 @@ public final class IsolatedCluster {
 		}
 		PropertyCheck check = new PropertyCheck(environment);
 		names.stream().filter((name) -> check.unresolved(name) != null).forEach((name) -> properties.put(name, ""));
-		return new MapPropertySource("submarineIsolatedCluster", properties);
+		return new MapPropertySource(OutboxNames.ISOLATED_PROPERTIES, properties);
 	}
 
 }

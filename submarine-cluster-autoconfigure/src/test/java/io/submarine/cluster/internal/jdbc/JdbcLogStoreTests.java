@@ -12,13 +12,10 @@ import java.sql.PreparedStatement;
 import java.sql.SQLException;
 import java.sql.Statement;
 import java.time.Duration;
-import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Deque;
 import java.util.List;
-import java.util.Locale;
 import java.util.Set;
-import java.util.UUID;
 import java.util.concurrent.Callable;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
@@ -30,7 +27,6 @@ import java.util.concurrent.Phaser;
 import java.util.concurrent.ThreadLocalRandom;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.IntFunction;
-import java.util.function.Supplier;
 import java.util.stream.IntStream;
 import java.util.stream.LongStream;
 import java.util.stream.Stream;
@@ -48,13 +44,8 @@ import io.submarine.cluster.internal.sqllog.LogStoreException.Problem;
 import io.submarine.cluster.internal.sqllog.RowId;
 import io.submarine.cluster.internal.sqllog.Seal;
 import io.submarine.cluster.internal.support.concurrent.Clock;
-import io.submarine.cluster.testing.DatabaseServer;
 import io.submarine.cluster.testing.FreePorts;
-import io.submarine.cluster.testing.MySqlServer;
-import io.submarine.cluster.testing.PgBouncer;
-import io.submarine.cluster.testing.PostgresServer.Installation;
 import io.submarine.cluster.testing.TcpProxy;
-import io.submarine.cluster.testing.TestedDatabases;
 import liquibase.integration.spring.SpringLiquibase;
 import org.aopalliance.intercept.MethodInterceptor;
 import org.assertj.core.api.ThrowableAssert.ThrowingCallable;
@@ -101,11 +92,7 @@ class JdbcLogStoreTests extends LogStoreContract {
 
 	private static final String TAKE_TURN = "SELECT pg_advisory_xact_lock(tableoid::int, hashtext(name)) FROM submarine_head";
 
-	private static final Deque<AutoCloseable> servers = new ArrayDeque<>();
-
-	private static DatabaseServer server;
-
-	private static Supplier<String> databases;
+	private static ProductServer databases;
 
 	private final Deque<AutoCloseable> resources = new ConcurrentLinkedDeque<>();
 
@@ -117,7 +104,7 @@ class JdbcLogStoreTests extends LogStoreContract {
 
 	private final boolean newest;
 
-	private final String url = databases.get();
+	private final String url = databases.createDatabase();
 
 	private final JdbcTemplate admin = new JdbcTemplate(new DriverManagerDataSource(this.url));
 
@@ -128,36 +115,14 @@ class JdbcLogStoreTests extends LogStoreContract {
 
 	@BeforeParameterizedClassInvocation
 	static void startServer(String product) {
-		switch (product) {
-			case "h2" -> databases = () -> "jdbc:h2:mem:%s;DB_CLOSE_DELAY=-1".formatted(UUID.randomUUID());
-			case "postgresql", "newest-postgresql", "pgbouncer" -> {
-				Installation installation = product.startsWith("newest-") ? Installation.NEWEST : Installation.SYSTEM;
-				assumeTrue(installation.isInstalled(), product + " is not installed");
-				server = installation.start();
-				servers.push(server);
-				databases = server::createDatabase;
-				if (product.equals("pgbouncer")) {
-					assumeTrue(PgBouncer.isInstalled(), "PgBouncer is not installed");
-					PgBouncer bouncer = new PgBouncer(server.createDatabase());
-					servers.push(bouncer);
-					databases = () -> bouncer.route(server.createDatabase());
-				}
-			}
-			default -> {
-				MySqlServer.Product kind = MySqlServer.Product.valueOf(product.toUpperCase(Locale.ROOT));
-				assumeTrue(kind.isInstalled(), product + " is not installed");
-				server = new MySqlServer(kind);
-				servers.push(server);
-				databases = server::createDatabase;
-			}
-		}
-		TestedDatabases.add(JdbcLogStoreTests.class, databases.get());
+		databases = ProductServer.start(JdbcLogStoreTests.class, product);
 	}
 
 	@AfterParameterizedClassInvocation
-	static void stopServer() throws Exception {
-		while (!servers.isEmpty()) {
-			servers.pop().close();
+	static void stopServer() {
+		if (databases != null) {
+			databases.close();
+			databases = null;
 		}
 	}
 
@@ -413,14 +378,14 @@ class JdbcLogStoreTests extends LogStoreContract {
 		assumeServerWithUsers();
 		LogStore store = created(prepared());
 		RowId last = append(store, FIRST, 1);
-		server.crash();
+		databases.server().crash();
 		try {
 			assertFails(() -> append(store, last, 1), Problem.UNAVAILABLE, true, "unreachable");
 			assertFails(() -> append(store, last, 1), Problem.UNAVAILABLE, false, "unreachable");
 			assertFails(() -> store.poll(1), Problem.UNAVAILABLE, false, "unreachable");
 		}
 		finally {
-			server.restart();
+			databases.server().restart();
 		}
 		append(store, last, 1);
 		assertThat(indexes(store.poll(1))).containsExactly(1L, 2L, 3L);
@@ -434,7 +399,7 @@ class JdbcLogStoreTests extends LogStoreContract {
 		LogStore blocked = prepared();
 		// The socket's buffers cannot hold this content, so the driver blocks in a write.
 		ByteString large = ByteString.copyFromUtf8("x".repeat(7 << 20));
-		server.pause();
+		databases.server().pause();
 		try {
 			Future<?> unsent = this.threads.submit(
 					() -> assertFails(() -> blocked.append(FIRST, 3, 8, large), Problem.UNAVAILABLE, true, "database"));
@@ -447,7 +412,7 @@ class JdbcLogStoreTests extends LogStoreContract {
 			});
 		}
 		finally {
-			server.resume();
+			databases.server().resume();
 		}
 		await().atMost(LIMIT).until(() -> store.append(FIRST, 9, 9, DATA).changed());
 		assertThat(store.poll(1)).extracting(LogRow::writer).contains(9L);
@@ -634,7 +599,7 @@ class JdbcLogStoreTests extends LogStoreContract {
 
 	@Test
 	void connectionSwitchesToANewUrlAfterMaxLifetimeUnlessReconnectingFails() {
-		String moved = databases.get();
+		String moved = databases.createDatabase();
 		created(open("shop", true, pool(moved)));
 		HikariDataSource pool = pool(this.url);
 		LogStore store = open("shop", true, pool);
@@ -651,7 +616,7 @@ class JdbcLogStoreTests extends LogStoreContract {
 
 	@Test
 	void reconnectReplacesTheConnectionsToAFormerPrimary() {
-		String promoted = databases.get();
+		String promoted = databases.createDatabase();
 		created(open("shop", true, pool(promoted)));
 		HikariDataSource pool = pool(this.url);
 		LogStore store = open("shop", true, pool);

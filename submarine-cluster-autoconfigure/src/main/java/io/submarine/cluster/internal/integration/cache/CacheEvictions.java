@@ -228,8 +228,7 @@ final class CacheEvictions implements BeanPostProcessor, BeanFactoryInitializer<
 			// reload the old value until the transaction commits. A row in the outbox
 			// survives a crash, but not a rollback.
 			ClusterEventTemplate events = this.publisher;
-			boolean stored = events != null
-					&& events.storeEviction(new Eviction.Batch(this.sender, List.of(eviction)));
+			boolean stored = events != null && events.storeEviction(new Eviction.Batch(this.sender, List.of(eviction)));
 			PendingCorrections.once((committed) -> {
 				if (!(stored && committed)) {
 					this.outgoing.add(eviction);

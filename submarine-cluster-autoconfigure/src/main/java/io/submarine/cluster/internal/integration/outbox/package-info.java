@@ -1,14 +1,12 @@
 /**
- * The transactional outbox, which stores events and cache evictions in the table
- * {@code submarine_outbox} as part of the application's transaction. {@code Outboxes}
- * gives each transaction manager a {@code JdbcOutbox} for each cluster. An
- * {@code OutboxTable} contains the SQL, and the core's {@code OutboxRelay} sends the
- * rows.
+ * Connects the application's JDBC and JPA transactions to the relay in
+ * {@code internal.outbox}. {@code OutboxRegistrar} gives each transaction manager a
+ * {@code JdbcOutboxTable} for each cluster, which inserts the rows. The relay's SQL is in
+ * {@code internal.jdbc}.
  * <p>
- * The committing thread relays its events through the connection that it still holds, so
- * it never waits for the connection pool. A background thread relays evictions, and every
- * five seconds also the rows that a failure or a crash has left behind. A failed insert
- * is thrown to the caller. Failures after the commit are logged, and the rows remain.
+ * The code runs on the application's threads. A failed insert is thrown to the caller. A
+ * database that cannot have the table never fails the startup, and its transactions have
+ * no outbox.
  */
 @NullMarked
 package io.submarine.cluster.internal.integration.outbox;

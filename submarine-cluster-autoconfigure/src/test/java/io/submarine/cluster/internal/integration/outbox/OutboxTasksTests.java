@@ -72,7 +72,7 @@ class OutboxTasksTests {
 	void anotherInstanceRelaysTheTaskOfAWriterThatCrashedAfterTheCommit() throws IOException {
 		OutboxTests.createTable(this.url, "h2");
 		ConfigurableApplicationContext writer = start();
-		writer.getBean(Outboxes.class).stop();
+		writer.getBean(OutboxRegistrar.class).stop();
 		ClusterTasks tasks = writer.getBean(ClusterTasks.class);
 		transactions(writer).executeWithoutResult((status) -> {
 			tasks.enqueue(Task.of("mail", "x").id("1"));

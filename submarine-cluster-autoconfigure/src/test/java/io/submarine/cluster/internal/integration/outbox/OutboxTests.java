@@ -3,6 +3,7 @@ package io.submarine.cluster.internal.integration.outbox;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.sql.Connection;
+import java.sql.SQLException;
 import java.util.List;
 import java.util.Map;
 import java.util.UUID;
@@ -24,12 +25,13 @@ import io.submarine.cluster.event.ClusterEvent;
 import io.submarine.cluster.event.ClusterEventListener;
 import io.submarine.cluster.event.ClusterEventPublisher;
 import io.submarine.cluster.event.ClusterEventType;
+import io.submarine.cluster.task.ClusterTasks;
+import io.submarine.cluster.task.Task;
 import io.submarine.cluster.testing.DatabaseServer;
 import io.submarine.cluster.testing.Instances;
 import io.submarine.cluster.testing.MySqlServer;
 import io.submarine.cluster.testing.MySqlServer.Product;
 import io.submarine.cluster.testing.PostgresServer;
-import org.h2.jdbc.JdbcConnection;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -41,6 +43,7 @@ import org.springframework.cache.Cache;
 import org.springframework.cache.CacheManager;
 import org.springframework.cache.concurrent.ConcurrentMapCacheManager;
 import org.springframework.context.ConfigurableApplicationContext;
+import org.springframework.context.Lifecycle;
 import org.springframework.context.annotation.Bean;
 import org.springframework.core.env.Environment;
 import org.springframework.core.io.ClassPathResource;
@@ -49,7 +52,6 @@ import org.springframework.jdbc.core.JdbcTemplate;
 import org.springframework.jdbc.datasource.DriverManagerDataSource;
 import org.springframework.jdbc.datasource.lookup.AbstractRoutingDataSource;
 import org.springframework.jdbc.support.JdbcTransactionManager;
-import org.springframework.jdbc.support.JdbcUtils;
 import org.springframework.transaction.PlatformTransactionManager;
 import org.springframework.transaction.TransactionDefinition;
 import org.springframework.transaction.support.TransactionSynchronization;
@@ -88,13 +90,8 @@ class OutboxTests {
 			this.url = this.server.createDatabase()
 					+ (platform.equals("mysql") ? "&sessionVariables=sql_safe_updates=1" : "");
 		}
-		Instance withoutTable = start("spring.application.name=other");
-		withoutTable.commit(() -> withoutTable.publish("no table"));
-		assertThat(withoutTable.received()).containsExactly("no table");
-
-		createTable(this.url, platform);
-		// The threads outnumber the connections, so a relay that needed another
-		// connection would block.
+		// The threads outnumber the connections, so a relay that needed one of them would
+		// block.
 		Instance a = start("pool-size=1");
 		Instance b = start("pool-size=2", "auto-commit=false");
 		List<CompletableFuture<Void>> threads = IntStream.range(0, 6)
@@ -112,6 +109,7 @@ class OutboxTests {
 			}, NEW_THREAD))
 			.toList();
 		threads.forEach(CompletableFuture::join);
+		await().until(() -> rows(this.url) == 0);
 		List<String> received = a.received();
 		for (int thread = 0; thread < 6; thread++) {
 			String prefix = thread + ":";
@@ -128,61 +126,58 @@ class OutboxTests {
 				.join();
 			status.setRollbackOnly();
 		});
-		assertThat(a.received()).containsExactly("kept");
 		await().until(() -> rows(this.url) == 0);
-		for (Instance each : List.of(b, a, withoutTable)) {
+		assertThat(a.received()).containsExactly("kept");
+		for (Instance each : List.of(b, a)) {
 			each.context().close();
 		}
 	}
 
 	@Test
-	void anotherInstanceRelaysWhatTheWriterLeftBehindWithItsOriginAndTrace() throws IOException {
-		createTable(this.url, "h2");
+	void anotherInstanceRelaysWhatTheWriterLeftBehindWithItsOriginAndTrace() {
 		Instance reader = start();
-		reader.context().getBean(Outboxes.class).stop();
+		reader.outboxes().stop();
 		Instance otherApplication = start("spring.application.name=other");
 		Instance writer = start();
-		writer.context().getBean(Outboxes.class).stop();
-		writer.commit(() -> {
+		writer.outboxes().stop();
+		reader.cache().putIfAbsent("tea", 1);
+		writer.transactions().executeWithoutResult((status) -> {
 			writer.publish("a");
 			writer.cache().evict("tea");
-			// Until the commit, both instances can cache the old value again.
+			// Until the commit, the other instance can cache the old value again.
 			reader.cache().putIfAbsent("mark", 1);
 			CompletableFuture.runAsync(() -> writer.cache().evict("mark"), NEW_THREAD).join();
 			await().until(() -> reader.cache().get("mark") == null);
 			reader.cache().putIfAbsent("tea", 1);
-			writer.cache().putIfAbsent("tea", 1);
-			loseConnectionAfterCommit(writer);
+			// A crashed process commits, and then runs none of its callbacks.
+			writer.jdbc().execute("COMMIT");
+			status.setRollbackOnly();
 		});
-		assertThat(writer.cache().get("tea")).isNull();
+		writer.context().close();
 		otherApplication.commit(() -> otherApplication.publish("b"));
+		await().until(() -> rows(this.url) == 2);
 		assertThat(reader.received()).containsExactly("b");
-		assertThat(rows(this.url)).isEqualTo(2);
 		assertThat(reader.cache().get("tea")).isNotNull();
-
 		Application application = reader.context().getBean(Application.class);
 		application.traces.clear();
-		reader.context().getBean(Outboxes.class).start();
+		reader.outboxes().start();
 		await().until(() -> rows(this.url) == 0 && reader.cache().get("tea") == null && !application.events.isEmpty());
 		assertThat(application.events).singleElement().extracting(ClusterEvent::origin).isEqualTo("client-2");
 		assertThat(application.traces).contains(Thread.currentThread().getName());
 	}
 
-	private static void loseConnectionAfterCommit(Instance instance) {
-		Connection connection = instance.jdbc().execute((Connection proxy) -> proxy.unwrap(JdbcConnection.class));
-		TransactionSynchronizationManager.registerSynchronization(new TransactionSynchronization() {
-
-			@Override
-			public void afterCommit() {
-				JdbcUtils.closeConnection(connection);
-			}
-
-		});
+	@Test
+	void committedTaskIsFoundWhileTheApplicationsPoolIsExhausted() throws SQLException {
+		Instance instance = start("pool-size=1");
+		ClusterTasks tasks = instance.context().getBean(ClusterTasks.class);
+		instance.commit(() -> tasks.enqueue(Task.of("mail", "x").id("1")));
+		try (Connection _ = instance.context().getBean(DataSource.class).getConnection()) {
+			assertThat(tasks.findData("mail", "1", String.class)).contains("x");
+		}
 	}
 
 	@Test
-	void eventsAreRelayedAfterTheClusterReturns() throws IOException {
-		createTable(this.url, "h2");
+	void eventsAreRelayedAfterTheClusterReturns() {
 		Instance cluster = start("spring.application.name=other");
 		Instance writer = start("submarine.cluster.operation-timeout=1s");
 		writer.received();
@@ -195,8 +190,7 @@ class OutboxTests {
 	}
 
 	@Test
-	void transactionsThatCannotUseTheOutboxPublishAfterTheCommit() throws IOException {
-		createTable(this.url, "h2");
+	void transactionsThatCannotUseTheOutboxPublishAfterTheCommit() {
 		Instance instance = start("auto-commit=false");
 		TransactionTemplate readOnly = instance.transactions();
 		readOnly.setReadOnly(true);
@@ -225,14 +219,13 @@ class OutboxTests {
 	}
 
 	@Test
-	void routingDataSourceUsesOnlyTheOutboxOfItsDefaultTarget() throws IOException {
-		createTable(this.url, "h2");
+	void routingDataSourceUsesOnlyTheOutboxOfItsDefaultTarget() {
 		Instance instance = start("tenant-url=" + h2());
-		await().untilAsserted(() -> instance.transactions().executeWithoutResult((status) -> {
+		instance.transactions().executeWithoutResult((status) -> {
 			status.setRollbackOnly();
 			instance.publish("discarded");
 			assertThat(instance.rowsInTransaction()).isOne();
-		}));
+		});
 		tenant.set("tenant");
 		try {
 			instance.commit(() -> instance.publish("tenant"));
@@ -244,17 +237,15 @@ class OutboxTests {
 	}
 
 	@Test
-	void droppedTableFailsTransactionsOnlyUntilTheNextSweep() throws IOException {
-		createTable(this.url, "h2");
+	void droppedTableFailsTransactionsOnlyUntilTheRelayNotices() {
 		Instance instance = start();
 		instance.commit(() -> instance.publish("a"));
-		Outboxes outboxes = instance.context().getBean(Outboxes.class);
+		Lifecycle outboxes = instance.outboxes();
 		outboxes.stop();
 		instance.jdbc().execute("DROP TABLE submarine_outbox");
 		assertThatExceptionOfType(DataAccessException.class)
 			.isThrownBy(() -> instance.commit(() -> instance.publish("discarded")));
-		outboxes.start();
-		outboxes.stop();
+		assertThat(instance.context().getBean(ClusterTasks.class).find("mail", "1")).isEmpty();
 		instance.commit(() -> instance.publish("b"));
 		assertThat(instance.received()).containsExactly("a", "b");
 	}
@@ -300,6 +291,10 @@ class OutboxTests {
 
 		JdbcTemplate jdbc() {
 			return new JdbcTemplate(this.context.getBean(JdbcTransactionManager.class).getDataSource());
+		}
+
+		Lifecycle outboxes() {
+			return this.context.getBean(OutboxRegistrar.class);
 		}
 
 		Cache cache() {
