@@ -12,6 +12,7 @@ import java.util.UUID;
 import java.util.concurrent.ThreadLocalRandom;
 import java.util.stream.IntStream;
 
+import io.submarine.cluster.internal.integration.outbox.OutboxNames;
 import io.submarine.cluster.internal.support.file.RetryingFiles;
 import io.submarine.cluster.internal.test.IsolatedCluster;
 
@@ -113,6 +114,8 @@ final class Deployment {
 		else {
 			properties.put("submarine.server.addr", String.join(",", this.servers));
 			properties.put("submarine.cluster.security.secret", this.secret);
+			// The rows that a crashed instance leaves must not reach the next test.
+			properties.put(OutboxNames.TEST_CLUSTER, this.name);
 			properties.put("submarine.cluster.role", (index < servers()) ? "server" : "client");
 			properties.put("submarine.cluster.self", (index < servers()) ? this.servers.get(index) : "");
 		}

@@ -24,6 +24,9 @@ public record OutboxNames(String cluster, String application, boolean isolated) 
 	/** The name of the property source that isolates a test from production. */
 	public static final String ISOLATED_PROPERTIES = "submarineIsolatedCluster";
 
+	/** The key in that source whose value the instances of one test cluster share. */
+	public static final String TEST_CLUSTER = "submarine-test-cluster";
+
 	private static final int MAX_LENGTH = 255;
 
 	static OutboxNames of(Services cluster, ConfigurableEnvironment properties) {
@@ -40,9 +43,11 @@ public record OutboxNames(String cluster, String application, boolean isolated) 
 				+ ((environment != null) ? "/" + environment : "");
 		// Cached test contexts share a database, but each has its own temporary cluster.
 		PropertySource<?> test = properties.getPropertySources().get(ISOLATED_PROPERTIES);
-		boolean isolated = test != null && unlisted.isPresent()
-				&& test.containsProperty(unlisted.get().property("data-dir"));
-		return new OutboxNames(isolated ? name + "-" + UUID.randomUUID() : name, cluster.applicationName(), isolated);
+		if (test != null && unlisted.isPresent() && test.containsProperty(unlisted.get().property("data-dir"))) {
+			return new OutboxNames(name + "-" + UUID.randomUUID(), cluster.applicationName(), true);
+		}
+		Object shared = (test != null) ? test.getProperty(TEST_CLUSTER) : null;
+		return new OutboxNames((shared != null) ? name + "-" + shared : name, cluster.applicationName(), false);
 	}
 
 	/**

@@ -3,7 +3,9 @@ package io.submarine.cluster.internal.integration.outbox;
 import java.time.Duration;
 import java.util.Collection;
 import java.util.List;
+import java.util.Map;
 import java.util.Objects;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CopyOnWriteArrayList;
 
 import javax.sql.DataSource;
@@ -48,7 +50,7 @@ final class OutboxRegistrar implements BeanFactoryInitializer<ListableBeanFactor
 
 	private final List<ClusterParts> clusters = new CopyOnWriteArrayList<>();
 
-	private final List<Registered> outboxes = new CopyOnWriteArrayList<>();
+	private final Map<String, Registered> outboxes = new ConcurrentHashMap<>();
 
 	private volatile boolean migrated;
 
@@ -84,7 +86,12 @@ final class OutboxRegistrar implements BeanFactoryInitializer<ListableBeanFactor
 		Outbox outbox = cluster.events()
 			.outboxes()
 			.add(name, manager, new JdbcOutboxTable(database, dataSource, migrations));
-		this.outboxes.add(new Registered(outbox, database, dataSource));
+		// A scoped bean repeats its name. The outbox of its former manager still relays
+		// on demand, but no longer keeps a connection.
+		Registered former = this.outboxes.put(cluster.clusterName() + " " + name, new Registered(outbox, database, dataSource));
+		if (former != null) {
+			former.outbox().stop();
+		}
 		// The last rows must be relayed before the DataSource is closed.
 		this.beans.registerDependentBean(beanName, BEAN);
 		if (this.running) {
@@ -121,7 +128,7 @@ final class OutboxRegistrar implements BeanFactoryInitializer<ListableBeanFactor
 	@Override
 	public void start() {
 		this.running = true;
-		for (Registered each : this.outboxes) {
+		for (Registered each : this.outboxes.values()) {
 			prepare(each.database(), each.dataSource());
 			// The first transaction could otherwise hold the pool's only connection
 			// while it waits for the table.
@@ -135,7 +142,7 @@ final class OutboxRegistrar implements BeanFactoryInitializer<ListableBeanFactor
 	@Override
 	public void stop() {
 		this.running = false;
-		this.outboxes.forEach((each) -> each.outbox().stop());
+		this.outboxes.values().forEach((each) -> each.outbox().stop());
 	}
 
 	/** A transaction after the stop, or in a failed startup, also opens a connection. */

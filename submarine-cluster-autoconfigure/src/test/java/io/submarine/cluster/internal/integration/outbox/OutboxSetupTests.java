@@ -111,7 +111,7 @@ class OutboxSetupTests {
 			throws IOException {
 		Files.writeString(migrations.resolve("V1__orders.sql"), "CREATE TABLE orders (id INT)");
 		ConfigurableApplicationContext context = start(EarlyTransaction.class,
-				"spring.flyway.locations=filesystem:" + migrations,
+				"spring.flyway.locations=filesystem:" + migrations, "pool-size=5",
 				"submarine.server.addr=" + (databaseMode ? "database:shop" : "single-instance"),
 				"submarine.cluster.role=auto");
 		assertThat(context.getBean(ClusterTasks.class).find("mail", "1")).isPresent();
@@ -188,7 +188,7 @@ class OutboxSetupTests {
 			String url = environment.getRequiredProperty("url");
 			HikariDataSource pool = new HikariDataSource();
 			pool.setJdbcUrl(url);
-			pool.setMaximumPoolSize(1);
+			pool.setMaximumPoolSize(environment.getProperty("pool-size", Integer.class, 1));
 			return switch (environment.getProperty("kind", "hikari")) {
 				case "tiny" -> new ForeignPool(pool, "H2");
 				case "unsupported" -> new ForeignPool(pool, "Oracle");

@@ -153,7 +153,10 @@ class OutboxTests {
 			writer.jdbc().execute("COMMIT");
 			status.setRollbackOnly();
 		});
+		// Unlike a crash, the rollback sends the eviction.
+		await().until(() -> reader.cache().get("tea") == null);
 		writer.context().close();
+		reader.cache().putIfAbsent("tea", 1);
 		otherApplication.commit(() -> otherApplication.publish("b"));
 		await().until(() -> rows(this.url) == 2);
 		assertThat(reader.received()).containsExactly("b");
