@@ -1,13 +1,19 @@
 package io.submarine.cluster.internal.integration.outbox;
 
-import java.io.IOException;
 import java.util.List;
 import java.util.UUID;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Executor;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
 
 import javax.sql.DataSource;
 
+import io.submarine.cluster.Cluster;
 import io.submarine.cluster.NotAppliedException;
 import io.submarine.cluster.NotAppliedException.Reason;
+import io.submarine.cluster.ReadFailedException;
+import io.submarine.cluster.metadata.Transaction;
 import io.submarine.cluster.task.ClusterTasks;
 import io.submarine.cluster.task.Task;
 import io.submarine.cluster.task.TaskInfo;
@@ -26,6 +32,7 @@ import org.springframework.transaction.support.TransactionTemplate;
 
 import static io.submarine.cluster.testing.Instances.await;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatException;
 import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
 
 @Tag("server")
@@ -46,8 +53,7 @@ class OutboxTasksTests {
 	}
 
 	@Test
-	void changesOfTasksTakeEffectOnlyIfTheTransactionCommits() throws IOException {
-		OutboxTests.createTable(this.url, "h2");
+	void changesOfTasksTakeEffectOnlyIfTheTransactionCommits() {
 		ConfigurableApplicationContext context = start();
 		ClusterTasks tasks = context.getBean(ClusterTasks.class);
 		byte[] largest = new byte[1 << 20];
@@ -63,33 +69,115 @@ class OutboxTasksTests {
 				}
 			});
 		}
-		await().untilAsserted(() -> assertThat(tasks.list("mail")).extracting(TaskInfo::id)
-			.containsExactly("large-false", "put-false"));
 		assertThat(tasks.findData("mail", "large-false", byte[].class).orElseThrow()).hasSameSizeAs(largest);
+		assertThat(Stream.of("old", "large-true", "put-true", "put-false").filter((id) -> tasks.find("mail", id).isPresent()))
+			.containsExactly("put-false");
+	}
+
+	/** Starts an instance that makes no periodic sweeps. */
+	private ConfigurableApplicationContext startWithoutSweeps() {
+		ConfigurableApplicationContext context = start();
+		context.getBean(OutboxRegistrar.class).stop();
+		return context;
+	}
+
+	/** Commits like a process that crashes before its callbacks run. */
+	private static void commitAndCrash(ConfigurableApplicationContext context, Runnable work) {
+		transactions(context).executeWithoutResult((status) -> {
+			work.run();
+			new JdbcTemplate(context.getBean(DataSource.class)).execute("COMMIT");
+			status.setRollbackOnly();
+		});
 	}
 
 	@Test
-	void anotherInstanceRelaysTheTaskOfAWriterThatCrashedAfterTheCommit() throws IOException {
-		OutboxTests.createTable(this.url, "h2");
-		ConfigurableApplicationContext writer = start();
-		writer.getBean(OutboxRegistrar.class).stop();
+	void anotherInstanceRelaysTheTaskOfAWriterThatCrashedAfterTheCommit() {
+		ConfigurableApplicationContext writer = startWithoutSweeps();
 		ClusterTasks tasks = writer.getBean(ClusterTasks.class);
-		transactions(writer).executeWithoutResult((status) -> {
-			tasks.enqueue(Task.of("mail", "x").id("1"));
-			// A crashed process commits, and then runs none of its callbacks.
-			new JdbcTemplate(writer.getBean(DataSource.class)).execute("COMMIT");
-			status.setRollbackOnly();
-		});
+		commitAndCrash(writer, () -> tasks.enqueue(Task.of("mail", "x").id("1")));
 		assertThat(OutboxTests.rows(this.url)).isOne();
-		assertThat(tasks.list("mail")).isEmpty();
 		start();
 		await().until(() -> OutboxTests.rows(this.url) == 0);
 		assertThat(tasks.findData("mail", "1", String.class)).contains("x");
 	}
 
 	@Test
-	void fullQuotaRefusesFurtherTasksButDoesNotHoldUpACancellation() throws IOException {
-		OutboxTests.createTable(this.url, "h2");
+	void everyCallThatNamesATaskOrGroupFollowsItsCommittedRows() {
+		ConfigurableApplicationContext context = startWithoutSweeps();
+		ClusterTasks tasks = context.getBean(ClusterTasks.class);
+		Task old = Task.of("mail", "old");
+		Task later = Task.of("mail", "later");
+		commitAndCrash(context, () -> {
+			Stream.of("found", "canceled", "put", "enqueued", "atomic", "paused").forEach((id) -> tasks.put(old.id(id)));
+			tasks.put(old.id("first").group("acme"));
+			tasks.put(Task.of("invoice", "old").id("listed"));
+		});
+		assertThat(tasks.find("mail", "found")).isPresent();
+		tasks.cancel("mail", "canceled");
+		tasks.put(later.id("put"));
+		tasks.enqueue(later.id("enqueued"));
+		context.getBean(Cluster.class).metadata().commit(Transaction.create().thenEnqueue(later.id("atomic")));
+		tasks.pause("mail", "paused");
+		tasks.enqueue(later.group("acme"));
+
+		await().until(() -> OutboxTests.rows(this.url) == 1);
+		assertThat(Stream.of("canceled", "put", "enqueued", "atomic")
+			.map((id) -> tasks.findData("mail", id, String.class).orElse("none")))
+			.containsExactly("none", "later", "old", "old");
+		await().until(() -> tasks.list("invoice").size() == 1);
+	}
+
+	@Test
+	void callThatCannotQueryTheOutboxFailsWithoutAnEffect() {
+		ConfigurableApplicationContext context = this.instances.start(OutboxTests.Application.class, "url=" + this.url,
+				"submarine.cluster.operation-timeout=5s");
+		context.getBean(OutboxRegistrar.class).stop();
+		ClusterTasks tasks = context.getBean(ClusterTasks.class);
+		commitAndCrash(context, () -> tasks.put(Task.of("mail", "old").id("1")));
+		JdbcTemplate jdbc = new JdbcTemplate(context.getBean(DataSource.class));
+		jdbc.execute("ALTER TABLE submarine_outbox ALTER COLUMN content RENAME TO damaged");
+		Task later = Task.of("mail", "later").id("1");
+
+		Executor thread = Thread::startVirtualThread;
+		List<CompletableFuture<?>> writes = List.of(CompletableFuture.runAsync(() -> tasks.put(later), thread),
+				context.getBean(Cluster.class).metadata().async().commit(Transaction.create().thenEnqueue(later)));
+		assertThatExceptionOfType(ReadFailedException.class).isThrownBy(() -> tasks.find("mail", "1"))
+			.withMessageContainingAll("task '1'", "submarine_outbox", "CONTENT");
+		writes.forEach((write) -> assertThatException().isThrownBy(write::join)
+			.withCauseInstanceOf(NotAppliedException.class));
+		String generated = tasks.enqueue(Task.of("mail", "unnamed"));
+
+		jdbc.execute("ALTER TABLE submarine_outbox ALTER COLUMN damaged RENAME TO content");
+		assertThat(tasks.findData("mail", "1", String.class)).contains("old");
+		assertThat(tasks.find("mail", generated)).isPresent();
+	}
+
+	@Test
+	void controlWaitsForTheCommitOnlyIfTheTransactionHasChangedItsTask() {
+		ConfigurableApplicationContext context = start();
+		ClusterTasks tasks = context.getBean(ClusterTasks.class);
+		tasks.enqueue(Task.of("mail", "x").id("old"));
+		transactions(context).executeWithoutResult((status) -> {
+			tasks.enqueue(Task.of("mail", "x").id("new"));
+			tasks.pause("mail", "new");
+			tasks.pause("mail", "old");
+			assertThat(tasks.find("mail", "old").orElseThrow().state()).isEqualTo(TaskInfo.State.PAUSED);
+		});
+		assertThat(tasks.find("mail", "new").orElseThrow().state()).isEqualTo(TaskInfo.State.PAUSED);
+	}
+
+	@Test
+	void bulkTransactionIsSweptWithoutWaitingForThePeriodicSweep() {
+		ConfigurableApplicationContext context = startWithoutSweeps();
+		ClusterTasks tasks = context.getBean(ClusterTasks.class);
+		transactions(context).executeWithoutResult(
+				(status) -> IntStream.range(0, 1_000).forEach((i) -> tasks.enqueue(Task.of("mail", i))));
+		await().until(() -> OutboxTests.rows(this.url) == 0);
+		assertThat(tasks.list("mail")).hasSize(1_000);
+	}
+
+	@Test
+	void fullQuotaRefusesFurtherTasksButDoesNotHoldUpACancellation() {
 		ConfigurableApplicationContext context = this.instances.start(OutboxTests.Application.class, "url=" + this.url,
 				"submarine.cluster.tasks.max-size=1MB");
 		ClusterTasks tasks = context.getBean(ClusterTasks.class);
@@ -126,7 +214,8 @@ class OutboxTasksTests {
 
 	@Test
 	void taskInATransactionWithoutTheTableIsRejected() {
-		ConfigurableApplicationContext context = start();
+		ConfigurableApplicationContext context = this.instances.start(OutboxTests.Application.class, "url=" + this.url,
+				"submarine.cluster.database.initialize-schema=never");
 		assertThatExceptionOfType(NotAppliedException.class)
 			.isThrownBy(() -> transactions(context)
 				.executeWithoutResult((status) -> context.getBean(ClusterTasks.class).enqueue(Task.of("mail", "x"))))
