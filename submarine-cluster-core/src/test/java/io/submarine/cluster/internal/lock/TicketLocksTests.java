@@ -119,6 +119,19 @@ class TicketLocksTests {
 	}
 
 	@Test
+	void releaseFollowsTheEventsThatWereCommittedUnderTheLock() {
+		ClusterLock lock = this.a.acquire("x");
+		CompletableFuture<Boolean> sent = new CompletableFuture<>();
+		this.client.precedence().eventQueued(sent);
+		var _ = ((HeldLock) lock).release();
+		// The loop handles this request after the release.
+		this.a.acquire("y").detach();
+		assertThat(queue("x")).containsExactly("a");
+		sent.complete(true);
+		assertThat(queue("x")).isEmpty();
+	}
+
+	@Test
 	void lockIsExclusiveAndTheNextHolderGetsALargerFencingToken() {
 		ClusterLock first = this.a.acquire("x");
 		assertThat(first.isHeld()).isTrue();
