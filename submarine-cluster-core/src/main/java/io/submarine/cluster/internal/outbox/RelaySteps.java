@@ -19,6 +19,15 @@ final class RelaySteps {
 
 	private static final long REFILL_NANOS = Duration.ofSeconds(1).toNanos();
 
+	/**
+	 * The interval of passes under a steady stream of tasks. Each pass costs writes of
+	 * the relay and the worker, whose flushes delay the application's commits.
+	 */
+	private static final long PACE_NANOS = Duration.ofMillis(40).toNanos();
+
+	/** The number of passes that need not wait after a quiet time. */
+	private static final int BURST = 5;
+
 	final Requests requests = new Requests();
 
 	final Sender sender;
@@ -35,6 +44,8 @@ final class RelaySteps {
 
 	private long sweepAt;
 
+	private long passAt;
+
 	RelaySteps(Outbox.Context context, String outbox, Rows table, RowKeys keys) {
 		this.context = context;
 		this.table = table;
@@ -42,6 +53,7 @@ final class RelaySteps {
 		this.sender = new Sender(context, outbox, table, keys);
 		this.sweeps = new Sweeps(context, table, keys, this.sender, this.requests);
 		this.sweepAt = context.nanoTime();
+		this.passAt = this.sweepAt - BURST * PACE_NANOS;
 	}
 
 	/**
@@ -53,7 +65,7 @@ final class RelaySteps {
 		try {
 			checkOldRows();
 			pass(this.requests.take(true));
-			pass(this.requests.take(false));
+			passCommits();
 			if (periodic && this.context.nanoTime() - this.sweepAt >= 0) {
 				sweepAllKinds();
 			}
@@ -66,7 +78,7 @@ final class RelaySteps {
 				this.sweepAt = this.context.nanoTime() + Math.min(REFILL_NANOS, this.sweepAt - this.context.nanoTime());
 			}
 			// Otherwise, the deletion runs while the next command is in flight.
-			if (isIdle()) {
+			if (this.requests.isEmpty() && this.sweeps.nanosUntilPage() > 0) {
 				this.sender.deleteIfDue();
 			}
 		}
@@ -76,9 +88,16 @@ final class RelaySteps {
 		}
 	}
 
-	/** Returns whether no rows are waiting to be sent now. */
-	private boolean isIdle() {
-		return this.requests.isEmpty() && this.sweeps.nanosUntilPage() > 0;
+	private void passCommits() throws SQLException {
+		long now = this.context.nanoTime();
+		long wait = this.passAt - now;
+		if (wait <= 0 || !this.requests.commitsCanWait()) {
+			List<Request> commits = this.requests.take(false);
+			if (!commits.isEmpty()) {
+				this.passAt = now + Math.clamp(wait, -BURST * PACE_NANOS, 0) + PACE_NANOS;
+				pass(commits);
+			}
+		}
 	}
 
 	/** Returns whether everything that was requested has been sent. */
@@ -89,8 +108,9 @@ final class RelaySteps {
 	/** Returns the time until the next step has work, if ever. */
 	long nanosUntilStep(boolean periodic) {
 		long sweep = periodic ? this.sweepAt - this.context.nanoTime() : Long.MAX_VALUE;
-		return this.requests.isEmpty()
-				? Math.min(sweep, Math.min(this.sweeps.nanosUntilPage(), this.sender.nanosUntilDeletion())) : 0;
+		long pass = this.requests.isEmpty() ? this.sender.nanosUntilDeletion()
+				: this.requests.canWait() ? this.passAt - this.context.nanoTime() : 0;
+		return Math.min(Math.min(sweep, pass), this.sweeps.nanosUntilPage());
 	}
 
 	/** Format level 2 has stored rows without keys, which no pass can find. */

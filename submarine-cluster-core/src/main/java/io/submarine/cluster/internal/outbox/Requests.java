@@ -51,6 +51,25 @@ final class Requests {
 		return this.sweeps.computeIfAbsent(kind, (absent) -> new CompletableFuture<>());
 	}
 
+	/**
+	 * Returns whether the work may wait for more. That excludes whatever a caller can be
+	 * waiting for, and commits that already fill a page.
+	 */
+	synchronized boolean canWait() {
+		return this.barriers.isEmpty() && this.sweeps.isEmpty() && commitsCanWait();
+	}
+
+	synchronized boolean commitsCanWait() {
+		int rows = 0;
+		for (Request commit : this.commits) {
+			rows += commit.rows().size();
+			if (rows >= Sender.PAGE || !RowKeys.isType(commit.kind())) {
+				return false;
+			}
+		}
+		return true;
+	}
+
 	synchronized boolean isEmpty() {
 		return this.barriers.isEmpty() && this.commits.isEmpty() && this.sweeps.isEmpty();
 	}

@@ -101,6 +101,26 @@ class RelayStepsTests {
 	}
 
 	@Test
+	void steadyStreamOfTasksSharesCommandsButDelaysNeitherBarriersNorEvents() throws SQLException {
+		warmUp();
+		for (int i = 0; i < 1_000; i++) {
+			CompletableFuture<Boolean> done = queue(commit(Action.ENQUEUE, "" + i, ""));
+			this.world.run(this.relay, false, Duration.ofMillis(1));
+			assertThat(done.isDone() || i > 4).as("the first tasks do not wait").isTrue();
+		}
+		assertThat(this.world.commands).hasSizeBetween(25, 35);
+		assertThat(this.world.applied).hasSizeGreaterThan(960);
+		Row task = commit(Action.ENQUEUE, "last", "");
+		var _ = queue(task);
+		var _ = barrier("last", "");
+		this.world.run(this.relay, false, Duration.ZERO);
+		assertThat(this.world.applied).contains(task.id());
+		CompletableFuture<Boolean> event = queue(this.world.commit(this.world.insertEvent()));
+		this.world.run(this.relay, false, Duration.ZERO);
+		assertThat(event).isCompleted();
+	}
+
+	@Test
 	void idleRelayWritesNothing() throws SQLException {
 		CompletableFuture<Boolean> barrier = barrier("1", "");
 		this.world.run(this.relay, true, Duration.ofMinutes(1));

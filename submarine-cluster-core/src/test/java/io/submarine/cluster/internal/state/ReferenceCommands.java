@@ -73,6 +73,7 @@ final class ReferenceCommands {
 						command.getDelete().getExpectedVersion());
 				reply.setDelete(delete(command.getDelete().getKey()));
 			}
+			case RELAY -> throw new IllegalArgumentException("The model has no outboxes");
 			case INCREMENT -> reply.setIncrement(increment(command.getIncrement()));
 			case TRANSACTION -> reply.setTransaction(transaction(command.getTransaction()));
 			case PUBLISH -> {

@@ -25,6 +25,7 @@ import org.junit.jupiter.api.extension.RegisterExtension;
 
 import org.springframework.context.ConfigurableApplicationContext;
 import org.springframework.jdbc.core.JdbcTemplate;
+import org.springframework.jdbc.support.JdbcTransactionManager;
 import org.springframework.transaction.PlatformTransactionManager;
 import org.springframework.transaction.support.TransactionSynchronization;
 import org.springframework.transaction.support.TransactionSynchronizationManager;
@@ -70,8 +71,8 @@ class OutboxTasksTests {
 			});
 		}
 		assertThat(tasks.findData("mail", "large-false", byte[].class).orElseThrow()).hasSameSizeAs(largest);
-		assertThat(Stream.of("old", "large-true", "put-true", "put-false").filter((id) -> tasks.find("mail", id).isPresent()))
-			.containsExactly("put-false");
+		assertThat(Stream.of("old", "large-true", "put-true", "put-false")
+			.filter((id) -> tasks.find("mail", id).isPresent())).containsExactly("put-false");
 	}
 
 	/** Starts an instance that makes no periodic sweeps. */
@@ -108,7 +109,8 @@ class OutboxTasksTests {
 		Task old = Task.of("mail", "old");
 		Task later = Task.of("mail", "later");
 		commitAndCrash(context, () -> {
-			Stream.of("found", "canceled", "put", "enqueued", "atomic", "paused").forEach((id) -> tasks.put(old.id(id)));
+			Stream.of("found", "canceled", "put", "enqueued", "atomic", "paused")
+				.forEach((id) -> tasks.put(old.id(id)));
 			tasks.put(old.id("first").group("acme"));
 			tasks.put(Task.of("invoice", "old").id("listed"));
 		});
@@ -213,11 +215,11 @@ class OutboxTasksTests {
 	}
 
 	@Test
-	void taskInATransactionWithoutTheTableIsRejected() {
-		ConfigurableApplicationContext context = this.instances.start(OutboxTests.Application.class, "url=" + this.url,
-				"submarine.cluster.database.initialize-schema=never");
+	void taskInATransactionWithoutAnOutboxIsRejected() {
+		ConfigurableApplicationContext context = start();
+		PlatformTransactionManager notABean = new JdbcTransactionManager(context.getBean(DataSource.class));
 		assertThatExceptionOfType(NotAppliedException.class)
-			.isThrownBy(() -> transactions(context)
+			.isThrownBy(() -> new TransactionTemplate(notABean)
 				.executeWithoutResult((status) -> context.getBean(ClusterTasks.class).enqueue(Task.of("mail", "x"))))
 			.withMessageContaining("submarine_outbox");
 	}
