@@ -9,7 +9,7 @@
 	</parent>
 
 	<artifactId>submarine-cluster-database-tests</artifactId>
-	<name>Submarine Cluster with PostgreSQL, Hibernate and Spring Modulith</name>
+	<name>Submarine Cluster with PostgreSQL, Hibernate, R2DBC and Spring Modulith</name>
 
 	<dependencies>
 		<dependency>
@@ -25,6 +25,21 @@
 		<dependency>
 			<groupId>org.postgresql</groupId>
 			<artifactId>postgresql</artifactId>
+			<scope>test</scope>
+		</dependency>
+		<dependency>
+			<groupId>com.h2database</groupId>
+			<artifactId>h2</artifactId>
+			<scope>test</scope>
+		</dependency>
+		<dependency>
+			<groupId>org.springframework</groupId>
+			<artifactId>spring-r2dbc</artifactId>
+			<scope>test</scope>
+		</dependency>
+		<dependency>
+			<groupId>io.r2dbc</groupId>
+			<artifactId>r2dbc-h2</artifactId>
 			<scope>test</scope>
 		</dependency>
 		<dependency>
