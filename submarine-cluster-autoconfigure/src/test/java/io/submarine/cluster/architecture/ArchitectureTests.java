@@ -228,6 +228,21 @@ class ArchitectureTests {
 		assertThat(callers(new ClassFileImporter().importClasses(ChangesTheJvm.class), CHANGES_JVM)).hasSize(3);
 	}
 
+	/**
+	 * Spring's flags and synchronizations mislead in the callbacks after a commit, so ask
+	 * {@code CurrentTransaction} instead. Looking up a connection remains allowed.
+	 */
+	@Test
+	void onlyOneClassInspectsBlockingTransactions() {
+		assertThat(LIBRARY.stream()
+			.flatMap((type) -> type.getCodeUnitAccessesFromSelf().stream())
+			.filter((access) -> (access.getTargetOwner().getName() + "." + access.getName())
+				.matches("org\\.springframework\\.transaction\\.(support\\.TransactionSynchronizationManager"
+						+ "\\.(?!getResource)|interceptor\\.TransactionAspectSupport\\.).*"))
+			.map((access) -> access.getOriginOwner().getName().replaceAll(".*\\.|\\$.*", "")))
+			.containsOnly("SpringTransactions");
+	}
+
 	/** Returns the top-level class of each call whose target matches a pattern. */
 	private static Stream<String> callers(JavaClasses classes, Pattern target) {
 		return classes.stream()
