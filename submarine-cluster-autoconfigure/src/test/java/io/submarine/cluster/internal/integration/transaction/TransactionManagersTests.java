@@ -74,6 +74,23 @@ class TransactionManagersTests {
 	}
 
 	@Test
+	void methodThatJoinsAFinishedTransactionHasNoFrame() {
+		observeManager();
+		TransactionTemplate required = new TransactionTemplate(this.manager);
+		List<Boolean> open = new ArrayList<>();
+		required.executeWithoutResult(
+				(outer) -> TransactionSynchronizationManager.registerSynchronization(new TransactionSynchronization() {
+
+					@Override
+					public void afterCompletion(int status) {
+						required.executeWithoutResult((inner) -> open.add(CurrentTransaction.isOpenOrSuspended()));
+					}
+
+				}));
+		assertThat(open).containsExactly(false);
+	}
+
+	@Test
 	void phasesRunInOrderAroundTheApplicationsCallbacksEvenIfTheyFail() {
 		observeManager();
 		List<String> calls = new ArrayList<>();
