@@ -3,19 +3,14 @@ package io.submarine.cluster.internal.support.caller;
 import org.jspecify.annotations.Nullable;
 import reactor.core.scheduler.Schedulers;
 
-import org.springframework.transaction.support.TransactionSynchronizationManager;
 import org.springframework.util.ClassUtils;
 
 /**
- * Provides information about the current thread: whether it may block, whether it is in a
- * Spring transaction, and which cluster lock it is running under.
+ * Provides information about the current thread: whether it may block, and which cluster lock it is running under.
  */
 public final class CallingThread {
 
-	private static final boolean REACTOR = isPresent("reactor.core.scheduler.Schedulers");
-
-	private static final boolean TRANSACTIONS = isPresent(
-			"org.springframework.transaction.support.TransactionSynchronizationManager");
+	private static final boolean REACTOR = ClassUtils.isPresent("reactor.core.scheduler.Schedulers", CallingThread.class.getClassLoader());
 
 	/**
 	 * The lock under which the current thread runs. Declared as {@code AutoCloseable} to
@@ -31,37 +26,12 @@ public final class CallingThread {
 	private CallingThread() {
 	}
 
-	private static boolean isPresent(String type) {
-		return ClassUtils.isPresent(type, CallingThread.class.getClassLoader());
-	}
-
 	/**
 	 * Returns whether Reactor marks the current thread as non-blocking, as it does for
 	 * event loop threads.
 	 */
 	public static boolean isNonBlocking() {
 		return REACTOR && Schedulers.isInNonBlockingThread();
-	}
-
-	/**
-	 * Returns whether the current thread is in a Spring transaction that has not
-	 * completed yet. Both flags are checked because Spring still reports the actual
-	 * transaction as active during {@code afterCompletion}, when synchronization is no
-	 * longer active.
-	 */
-	public static boolean isInTransaction() {
-		return TRANSACTIONS && TransactionSynchronizationManager.isSynchronizationActive()
-				&& TransactionSynchronizationManager.isActualTransactionActive();
-	}
-
-	/**
-	 * Returns whether the thread is in a transaction that can still be rolled back.
-	 * During the {@code afterCommit} callbacks, Spring still reports a transaction as
-	 * active.
-	 */
-	public static boolean isInWritableTransaction() {
-		return isInTransaction() && !TransactionSynchronizationManager.isCurrentTransactionReadOnly()
-				&& !CommitMarker.hasCommitted();
 	}
 
 	/**
