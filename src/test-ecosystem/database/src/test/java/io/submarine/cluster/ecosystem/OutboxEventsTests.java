@@ -1,7 +1,5 @@
 package io.submarine.cluster.ecosystem;
 
-import java.io.IOException;
-import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
@@ -9,7 +7,9 @@ import java.util.concurrent.TimeUnit;
 
 import io.submarine.cluster.event.ClusterEventPublisher;
 import io.submarine.cluster.metadata.ClusterMetadataTemplate;
-import org.junit.jupiter.api.BeforeEach;
+import jakarta.persistence.EntityManager;
+import jakarta.transaction.Synchronization;
+import org.hibernate.Session;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -19,10 +19,7 @@ import org.springframework.boot.test.system.CapturedOutput;
 import org.springframework.context.ConfigurableApplicationContext;
 import org.springframework.context.Lifecycle;
 import org.springframework.core.env.Environment;
-import org.springframework.core.io.ClassPathResource;
 import org.springframework.test.context.TestPropertySource;
-import org.springframework.transaction.support.TransactionSynchronization;
-import org.springframework.transaction.support.TransactionSynchronizationManager;
 import org.springframework.transaction.support.TransactionTemplate;
 
 import static org.assertj.core.api.Assertions.assertThat;
@@ -31,28 +28,19 @@ import static org.awaitility.Awaitility.await;
 /**
  * Publishes in JPA transactions whose database has the table {@code submarine_outbox}.
  */
-@TestPropertySource(properties = "spring.application.name=shop")
+@TestPropertySource(properties = { "spring.application.name=shop", "submarine.cluster.database.initialize-schema=always" })
 class OutboxEventsTests extends TransactionalEventsTests {
 
 	private static final int HALTED = 42;
 
-	/** Creates the table while the application runs, and waits until it is used. */
-	@BeforeEach
-	void createTable() throws IOException {
-		String schema = new ClassPathResource("io/submarine/cluster/jdbc/schema-postgresql.sql")
-			.getContentAsString(StandardCharsets.UTF_8);
-		int start = schema.indexOf("CREATE TABLE IF NOT EXISTS submarine_outbox");
-		this.jdbc.sql(schema.substring(start, schema.indexOf(';', start))).update();
-		await().atMost(LIMIT).until(() -> this.transactions.execute((status) -> {
-			status.setRollbackOnly();
-			publish("discarded");
-			return rows() > 0;
-		}));
-	}
-
 	@Test
 	void eventsOfAProcessThatDiesDirectlyAfterTheCommitAreDelivered(@Autowired Environment environment,
 			@TempDir Path folder) throws Exception {
+		String name = this.transactions.execute((status) -> {
+			status.setRollbackOnly();
+			publish("discarded");
+			return this.jdbc.sql("select distinct name from submarine_outbox").query(String.class).single();
+		});
 		Path output = folder.resolve("output.txt");
 		Process process = new ProcessBuilder(Path.of(System.getProperty("java.home"), "bin", "java").toString(),
 				"-XX:TieredStopAtLevel=1", "-Djava.io.tmpdir=" + folder, "-cp", System.getProperty("java.class.path"),
@@ -69,6 +57,9 @@ class OutboxEventsTests extends TransactionalEventsTests {
 		finally {
 			process.destroyForcibly();
 		}
+		// The instance of a test has a random name, so hand the rows over to it.
+		assertThat(this.jdbc.sql("update submarine_outbox set name = ? where name <> ?").params(name, name).update())
+			.isEqualTo(2);
 		await().atMost(LIMIT).until(() -> rows() == 0);
 		assertThat(received()).containsExactly("a", "b");
 	}
@@ -83,9 +74,7 @@ class OutboxEventsTests extends TransactionalEventsTests {
 		return this.jdbc.sql("select count(*) from submarine_outbox").query(Integer.class).single();
 	}
 
-	/**
-	 * A process whose rows have the same name as those of the test's instance.
-	 */
+	/** A process that dies inside Hibernate's commit, before any callback of Spring. */
 	static final class Halting {
 
 		private Halting() {
@@ -99,10 +88,15 @@ class OutboxEventsTests extends TransactionalEventsTests {
 			context.getBean(TransactionTemplate.class).executeWithoutResult((status) -> {
 				List.of("a", "b")
 					.forEach((name) -> context.getBean(ClusterEventPublisher.class).publish(new Changed(name)));
-				TransactionSynchronizationManager.registerSynchronization(new TransactionSynchronization() {
+				Session session = context.getBean(EntityManager.class).unwrap(Session.class);
+				session.getTransaction().registerSynchronization(new Synchronization() {
 
 					@Override
-					public void afterCommit() {
+					public void beforeCompletion() {
+					}
+
+					@Override
+					public void afterCompletion(int outcome) {
 						Runtime.getRuntime().halt(HALTED);
 					}
 

@@ -34,7 +34,8 @@ import static org.awaitility.Awaitility.await;
  * Publishes in JPA transactions whose database has no outbox. {@link OutboxEventsTests}
  * repeats the tests with an outbox.
  */
-@SpringBootTest(classes = TransactionalEventsTests.Application.class)
+@SpringBootTest(classes = TransactionalEventsTests.Application.class,
+		properties = "submarine.cluster.database.initialize-schema=never")
 class TransactionalEventsTests extends PostgresTestSupport {
 
 	@Autowired
@@ -160,7 +161,7 @@ class TransactionalEventsTests extends PostgresTestSupport {
 			publish("next");
 		});
 		assertThat(received()).containsExactly("next");
-		assertThat(output).contains("Failed to publish event 'changed'");
+		await().atMost(LIMIT).untilAsserted(() -> assertThat(output).contains("Failed to publish event 'changed'"));
 	}
 
 	@Test
