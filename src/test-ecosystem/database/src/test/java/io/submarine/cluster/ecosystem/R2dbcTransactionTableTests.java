@@ -10,11 +10,11 @@ import io.r2dbc.spi.ConnectionFactories;
 import io.submarine.cluster.Cluster;
 import io.submarine.cluster.NotAppliedException;
 import io.submarine.cluster.ecosystem.Effects.Kind;
-import io.submarine.cluster.ecosystem.TransactionTableSupport.Callback;
 import io.submarine.cluster.ecosystem.TransactionTableSupport.Callbacks;
 import io.submarine.cluster.ecosystem.TransactionTableSupport.Changed;
 import io.submarine.cluster.ecosystem.TransactionTableSupport.Failing;
 import io.submarine.cluster.ecosystem.TransactionTableSupport.Failure;
+import io.submarine.cluster.ecosystem.TransactionTableSupport.Moment;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.Arguments;
@@ -95,7 +95,7 @@ class R2dbcTransactionTableTests {
 
 	@ParameterizedTest(name = "{1} in {0}, {2} fails")
 	@MethodSource
-	void callInACallbackArrivesWhenTheTransactionHasEnded(Callback callback, Scope inner, Failing failing) {
+	void callInACallbackArrivesWhenTheTransactionHasEnded(Moment callback, Scope inner, Failing failing) {
 		Call call = new Call();
 		Mono<Void> inCallback = in(inner, false, Mono.fromRunnable(call));
 		Mono<Void> work = TransactionSynchronizationManager.forCurrentTransaction()
@@ -104,14 +104,14 @@ class R2dbcTransactionTableTests {
 		run(Mono.fromRunnable(() -> this.callbacks.arm(callback, call))
 			.then(in(Scope.REQUIRED, failing == Failing.OUTER, work)));
 		call.verify(!Set
-			.of(Callback.LISTENER_BEFORE_BEGIN, Callback.LISTENER_AFTER_COMMIT, Callback.LISTENER_AFTER_ROLLBACK)
+			.of(Moment.LISTENER_BEFORE_BEGIN, Moment.LISTENER_AFTER_COMMIT, Moment.LISTENER_AFTER_ROLLBACK)
 			.contains(callback));
 	}
 
 	/** Only a synchronization can continue with a transactional publisher. */
 	static List<Arguments> callInACallbackArrivesWhenTheTransactionHasEnded() {
 		List<Arguments> table = new ArrayList<>();
-		for (Callback callback : Callback.values()) {
+		for (Moment callback : Moment.values()) {
 			boolean listener = callback.name().matches("(LISTENER|EVENT)_.*");
 			for (Scope inner : listener ? new Scope[] { Scope.PLAIN } : Scope.values()) {
 				if (inner.isAllowed(true) && callback.onCommit) {
@@ -151,7 +151,7 @@ class R2dbcTransactionTableTests {
 		run(in(Scope.REQUIRED, false,
 				TransactionSynchronizationManager.forCurrentTransaction()
 					.doOnNext((transaction) -> transaction
-						.registerSynchronization(synchronization(Callback.AFTER_COMMIT, Mono.error(new Failure()))))
+						.registerSynchronization(synchronization(Moment.AFTER_COMMIT, Mono.error(new Failure()))))
 					.then()));
 		this.effects.enqueue(Effects.newName());
 		run(Mono.fromRunnable(call));
@@ -171,31 +171,31 @@ class R2dbcTransactionTableTests {
 		return body.onErrorComplete((ex) -> ex instanceof Failure || ex instanceof TransactionException);
 	}
 
-	private static TransactionSynchronization synchronization(Callback callback, Mono<Void> work) {
+	private static TransactionSynchronization synchronization(Moment callback, Mono<Void> work) {
 		AtomicReference<Mono<Void>> once = new AtomicReference<>(work);
 		return new TransactionSynchronization() {
 
 			@Override
 			public Mono<Void> beforeCommit(boolean readOnly) {
-				return at(Callback.BEFORE_COMMIT);
+				return at(Moment.BEFORE_COMMIT);
 			}
 
 			@Override
 			public Mono<Void> beforeCompletion() {
-				return at(Callback.BEFORE_COMPLETION);
+				return at(Moment.BEFORE_COMPLETION);
 			}
 
 			@Override
 			public Mono<Void> afterCommit() {
-				return at(Callback.AFTER_COMMIT);
+				return at(Moment.AFTER_COMMIT);
 			}
 
 			@Override
 			public Mono<Void> afterCompletion(int status) {
-				return at(Callback.AFTER_COMPLETION);
+				return at(Moment.AFTER_COMPLETION);
 			}
 
-			private Mono<Void> at(Callback reached) {
+			private Mono<Void> at(Moment reached) {
 				return (reached == callback) ? once.getAndSet(Mono.empty()) : Mono.empty();
 			}
 

@@ -109,7 +109,7 @@ abstract class TransactionTableSupport {
 
 	@ParameterizedTest(name = "{1} in {0}, {2} fails")
 	@MethodSource
-	void callInACallbackFollowsTheDatabaseOrIsDirectAfterTheEnd(Callback callback, Scope inner, Failing failing) {
+	void callInACallbackFollowsTheDatabaseOrIsDirectAfterTheEnd(Moment callback, Scope inner, Failing failing) {
 		Call own = new Call(true);
 		Call call = new Call(!callback.finished || inner == Scope.REQUIRES_NEW);
 		this.callbacks.arm(callback, () -> run(inner, failing == Failing.INNER, call));
@@ -124,11 +124,11 @@ abstract class TransactionTableSupport {
 
 	List<Arguments> callInACallbackFollowsTheDatabaseOrIsDirectAfterTheEnd() {
 		List<Arguments> table = new ArrayList<>();
-		for (Callback callback : Callback.values()) {
+		for (Moment callback : Moment.values()) {
 			for (Scope inner : Scope.values()) {
 				for (Failing failing : Failing.values()) {
 					boolean reached = (failing == Failing.OUTER) ? callback.onRollback : callback.onCommit;
-					if (reached && isAllowed(inner, callback != Callback.LISTENER_BEFORE_BEGIN)) {
+					if (reached && isAllowed(inner, callback != Moment.LISTENER_BEFORE_BEGIN)) {
 						table.add(Arguments.of(callback, inner, failing));
 					}
 				}
@@ -153,8 +153,8 @@ abstract class TransactionTableSupport {
 
 	@Test
 	void failureBeforeTheCommitDiscardsTheEffectsAndAFailureAfterItDoesNot() {
-		for (Callback callback : List.of(Callback.BEFORE_COMMIT, Callback.LISTENER_BEFORE_COMMIT,
-				Callback.AFTER_COMMIT)) {
+		for (Moment callback : List.of(Moment.BEFORE_COMMIT, Moment.LISTENER_BEFORE_COMMIT,
+				Moment.AFTER_COMMIT)) {
 			Call call = new Call(true);
 			this.callbacks.arm(callback, () -> {
 				throw new Failure();
@@ -169,7 +169,7 @@ abstract class TransactionTableSupport {
 
 	@Test
 	void callsAfterTheCommitDoNotOvertakeThoseOfTheTransaction() {
-		for (Callback callback : List.of(Callback.AFTER_COMMIT, Callback.EVENT_AFTER_COMMIT)) {
+		for (Moment callback : List.of(Moment.AFTER_COMMIT, Moment.EVENT_AFTER_COMMIT)) {
 			String first = Effects.newName();
 			String second = Effects.newName();
 			this.callbacks.arm(callback, () -> this.effects.publish(second));
@@ -320,7 +320,7 @@ abstract class TransactionTableSupport {
 
 	}
 
-	enum Callback {
+	enum Moment {
 
 		LISTENER_BEFORE_BEGIN(true, true, false), LISTENER_AFTER_BEGIN(true, true, false),
 
@@ -344,7 +344,7 @@ abstract class TransactionTableSupport {
 
 		final boolean finished;
 
-		Callback(boolean onCommit, boolean onRollback, boolean finished) {
+		Moment(boolean onCommit, boolean onRollback, boolean finished) {
 			this.onCommit = onCommit;
 			this.onRollback = onRollback;
 			this.finished = finished;
@@ -363,16 +363,16 @@ abstract class TransactionTableSupport {
 	/** Runs a task in the test thread's next callback of one kind. */
 	static class Callbacks implements TransactionExecutionListener {
 
-		private static final ThreadLocal<Callback> armed = new ThreadLocal<>();
+		private static final ThreadLocal<Moment> armed = new ThreadLocal<>();
 
 		private Runnable task;
 
-		void arm(Callback callback, Runnable task) {
+		void arm(Moment callback, Runnable task) {
 			armed.set(callback);
 			this.task = task;
 		}
 
-		void reached(Callback callback) {
+		void reached(Moment callback) {
 			if (armed.get() == callback) {
 				armed.remove();
 				this.task.run();
@@ -389,22 +389,22 @@ abstract class TransactionTableSupport {
 
 				@Override
 				public void beforeCommit(boolean readOnly) {
-					reached(Callback.BEFORE_COMMIT);
+					reached(Moment.BEFORE_COMMIT);
 				}
 
 				@Override
 				public void beforeCompletion() {
-					reached(Callback.BEFORE_COMPLETION);
+					reached(Moment.BEFORE_COMPLETION);
 				}
 
 				@Override
 				public void afterCommit() {
-					reached(Callback.AFTER_COMMIT);
+					reached(Moment.AFTER_COMMIT);
 				}
 
 				@Override
 				public void afterCompletion(int status) {
-					reached(Callback.AFTER_COMPLETION);
+					reached(Moment.AFTER_COMPLETION);
 				}
 
 			};
@@ -412,52 +412,52 @@ abstract class TransactionTableSupport {
 
 		@TransactionalEventListener(phase = TransactionPhase.BEFORE_COMMIT)
 		void onBeforeCommit(Changed event) {
-			reached(Callback.EVENT_BEFORE_COMMIT);
+			reached(Moment.EVENT_BEFORE_COMMIT);
 		}
 
 		@TransactionalEventListener(phase = TransactionPhase.AFTER_COMMIT)
 		void onAfterCommit(Changed event) {
-			reached(Callback.EVENT_AFTER_COMMIT);
+			reached(Moment.EVENT_AFTER_COMMIT);
 		}
 
 		@TransactionalEventListener(phase = TransactionPhase.AFTER_ROLLBACK)
 		void onAfterRollback(Changed event) {
-			reached(Callback.EVENT_AFTER_ROLLBACK);
+			reached(Moment.EVENT_AFTER_ROLLBACK);
 		}
 
 		@TransactionalEventListener(phase = TransactionPhase.AFTER_COMPLETION)
 		void onAfterCompletion(Changed event) {
-			reached(Callback.EVENT_AFTER_COMPLETION);
+			reached(Moment.EVENT_AFTER_COMPLETION);
 		}
 
 		@Override
 		public void beforeBegin(TransactionExecution transaction) {
-			reached(Callback.LISTENER_BEFORE_BEGIN);
+			reached(Moment.LISTENER_BEFORE_BEGIN);
 		}
 
 		@Override
 		public void afterBegin(TransactionExecution transaction, Throwable failure) {
-			reached(Callback.LISTENER_AFTER_BEGIN);
+			reached(Moment.LISTENER_AFTER_BEGIN);
 		}
 
 		@Override
 		public void beforeCommit(TransactionExecution transaction) {
-			reached(Callback.LISTENER_BEFORE_COMMIT);
+			reached(Moment.LISTENER_BEFORE_COMMIT);
 		}
 
 		@Override
 		public void afterCommit(TransactionExecution transaction, Throwable failure) {
-			reached(Callback.LISTENER_AFTER_COMMIT);
+			reached(Moment.LISTENER_AFTER_COMMIT);
 		}
 
 		@Override
 		public void beforeRollback(TransactionExecution transaction) {
-			reached(Callback.LISTENER_BEFORE_ROLLBACK);
+			reached(Moment.LISTENER_BEFORE_ROLLBACK);
 		}
 
 		@Override
 		public void afterRollback(TransactionExecution transaction, Throwable failure) {
-			reached(Callback.LISTENER_AFTER_ROLLBACK);
+			reached(Moment.LISTENER_AFTER_ROLLBACK);
 		}
 
 	}
