@@ -152,7 +152,7 @@ class R2dbcTransactionTableTests {
 				TransactionSynchronizationManager.forCurrentTransaction()
 					.doOnNext((transaction) -> transaction
 						.registerSynchronization(synchronization(Moment.AFTER_COMMIT, Mono.error(new Failure()))))
-					.then()));
+					.then()).onErrorComplete());
 		this.effects.enqueue(Effects.newName());
 		run(Mono.fromRunnable(call));
 		call.verify(false);

@@ -12,6 +12,11 @@ enum Scope {
 		return this == REQUIRED || this == REQUIRES_NEW || this == NESTED;
 	}
 
+	/** Returns whether the method's failure marks an existing transaction as rollback-only. */
+	boolean joins() {
+		return this == REQUIRED || this == SUPPORTS || this == MANDATORY;
+	}
+
 	/** Returns whether Spring runs the method instead of throwing an exception. */
 	boolean isAllowed(boolean inTransaction) {
 		return this != (inTransaction ? NEVER : MANDATORY);

@@ -118,6 +118,11 @@ abstract class TransactionTableSupport {
 			this.publisher.publishEvent(new Changed());
 			own.run();
 		});
+		if (callback.isInCommit() && failing == Failing.INNER && inner.joins()) {
+			// The transaction became rollback-only too late for Spring to report its true
+			// outcome. Only the outbox can find out, so topic messages are dropped.
+			own.expected = call.expected = Set.of(Kind.TASK, Kind.EVENT);
+		}
 		own.verify();
 		call.verify();
 	}
@@ -250,6 +255,8 @@ abstract class TransactionTableSupport {
 
 		private Throwable failure = new AssertionError("The call was not made");
 
+		private Set<Kind> expected = Effects.ALL;
+
 		private boolean waiting;
 
 		private Set<Kind> early;
@@ -302,7 +309,7 @@ abstract class TransactionTableSupport {
 				.isEqualTo(this.waiting ? Set.of() : Effects.ALL);
 			assertThat(this.lockKept).as("closed lock is still held").isEqualTo(this.waiting);
 			assertThat(this.effects.arrived(this.name)).as("effects at the end")
-				.isEqualTo(committed ? Effects.ALL : Set.of());
+				.isEqualTo(committed ? this.expected : Set.of());
 			this.effects.awaitUnlocked(this.name);
 			if (this.waiting) {
 				assertThat(this.effects.isStale(this.name)).as("stale entry remains").isFalse();
@@ -348,6 +355,10 @@ abstract class TransactionTableSupport {
 			this.onCommit = onCommit;
 			this.onRollback = onRollback;
 			this.finished = finished;
+		}
+
+		boolean isInCommit() {
+			return this.onCommit && !this.finished && this != LISTENER_BEFORE_BEGIN && this != LISTENER_AFTER_BEGIN;
 		}
 
 	}

@@ -149,6 +149,16 @@ public final class SpringTransactions {
 
 		boolean finished;
 
+		/** Whether the transaction could still commit when its callbacks began. */
+		boolean committable;
+
+		/**
+		 * Whether a callback has marked the transaction as rollback-only during its
+		 * commit. Spring's report can then be wrong in both directions: JDBC commits
+		 * although Spring reports a rollback, and JPA can do the opposite.
+		 */
+		boolean markedLate;
+
 		Tracked(Frame frame, @Nullable TransactionExecution execution, @Nullable Object resource, boolean registered) {
 			this.frame = frame;
 			this.execution = execution;
@@ -201,23 +211,32 @@ public final class SpringTransactions {
 		}
 
 		@Override
+		public void beforeCommit(boolean readOnly) {
+			this.committable = this.execution != null && !this.execution.isRollbackOnly();
+		}
+
+		@Override
 		public void afterCommit() {
 			// If Spring has only joined a JTA transaction, it makes this call before the
 			// real commit. Only a listener can tell that the transaction is Spring's own.
 			if (this.execution != null) {
 				this.finished = true;
-				this.frame.send(Outcome.COMMITTED);
+				this.frame.send(outcome(STATUS_COMMITTED));
 			}
 		}
 
 		@Override
 		public void afterCompletion(int status) {
 			this.finished = true;
-			this.frame.complete(switch (status) {
+			this.frame.complete(outcome(status));
+		}
+
+		private Outcome outcome(int status) {
+			return switch (this.markedLate ? STATUS_UNKNOWN : status) {
 				case STATUS_COMMITTED -> Outcome.COMMITTED;
 				case STATUS_ROLLED_BACK -> Outcome.ROLLED_BACK;
 				default -> Outcome.UNKNOWN;
-			});
+			};
 		}
 
 	}
@@ -310,8 +329,9 @@ public final class SpringTransactions {
 				Tracked tracked = find(transaction);
 				Frame frame = (tracked != null) ? tracked.frame : null;
 				this.observers.forEach((observer) -> observer.committing(this.manager, status, frame));
-				if (frame != null) {
-					frame.beforeCommit();
+				if (tracked != null) {
+					tracked.frame.beforeCommit();
+					tracked.markedLate = tracked.committable && transaction.isRollbackOnly();
 				}
 			}
 		}
