@@ -7,7 +7,7 @@ import java.util.concurrent.TimeUnit;
 
 import io.submarine.cluster.event.ClusterEventPublisher;
 import io.submarine.cluster.metadata.ClusterMetadataTemplate;
-import jakarta.persistence.EntityManager;
+import jakarta.persistence.EntityManagerFactory;
 import jakarta.transaction.Synchronization;
 import org.hibernate.Session;
 import org.junit.jupiter.api.Test;
@@ -19,6 +19,7 @@ import org.springframework.boot.test.system.CapturedOutput;
 import org.springframework.context.ConfigurableApplicationContext;
 import org.springframework.context.Lifecycle;
 import org.springframework.core.env.Environment;
+import org.springframework.orm.jpa.EntityManagerFactoryUtils;
 import org.springframework.test.context.TestPropertySource;
 import org.springframework.transaction.support.TransactionTemplate;
 
@@ -28,7 +29,8 @@ import static org.awaitility.Awaitility.await;
 /**
  * Publishes in JPA transactions whose database has the table {@code submarine_outbox}.
  */
-@TestPropertySource(properties = { "spring.application.name=shop", "submarine.cluster.database.initialize-schema=always" })
+@TestPropertySource(
+		properties = { "spring.application.name=shop", "submarine.cluster.database.initialize-schema=always" })
 class OutboxEventsTests extends TransactionalEventsTests {
 
 	private static final int HALTED = 42;
@@ -51,7 +53,7 @@ class OutboxEventsTests extends TransactionalEventsTests {
 			.redirectOutput(output.toFile())
 			.start();
 		try {
-			assertThat(process.waitFor(100, TimeUnit.SECONDS)).isTrue();
+			assertThat(process.waitFor(100, TimeUnit.SECONDS)).as(Files.readString(output)).isTrue();
 			assertThat(process.exitValue()).as(Files.readString(output)).isEqualTo(HALTED);
 		}
 		finally {
@@ -88,7 +90,9 @@ class OutboxEventsTests extends TransactionalEventsTests {
 			context.getBean(TransactionTemplate.class).executeWithoutResult((status) -> {
 				List.of("a", "b")
 					.forEach((name) -> context.getBean(ClusterEventPublisher.class).publish(new Changed(name)));
-				Session session = context.getBean(EntityManager.class).unwrap(Session.class);
+				Session session = EntityManagerFactoryUtils
+					.getTransactionalEntityManager(context.getBean(EntityManagerFactory.class))
+					.unwrap(Session.class);
 				session.getTransaction().registerSynchronization(new Synchronization() {
 
 					@Override

@@ -103,8 +103,7 @@ class R2dbcTransactionTableTests {
 			.then(new TransactionalEventPublisher(this.publisher).publishEvent(new Changed()));
 		run(Mono.fromRunnable(() -> this.callbacks.arm(callback, call))
 			.then(in(Scope.REQUIRED, failing == Failing.OUTER, work)));
-		call.verify(!Set
-			.of(Moment.LISTENER_BEFORE_BEGIN, Moment.LISTENER_AFTER_COMMIT, Moment.LISTENER_AFTER_ROLLBACK)
+		call.verify(!Set.of(Moment.LISTENER_BEFORE_BEGIN, Moment.LISTENER_AFTER_COMMIT, Moment.LISTENER_AFTER_ROLLBACK)
 			.contains(callback));
 	}
 
@@ -152,7 +151,8 @@ class R2dbcTransactionTableTests {
 				TransactionSynchronizationManager.forCurrentTransaction()
 					.doOnNext((transaction) -> transaction
 						.registerSynchronization(synchronization(Moment.AFTER_COMMIT, Mono.error(new Failure()))))
-					.then()).onErrorComplete());
+					.then())
+			.onErrorComplete());
 		this.effects.enqueue(Effects.newName());
 		run(Mono.fromRunnable(call));
 		call.verify(false);

@@ -12,7 +12,10 @@ enum Scope {
 		return this == REQUIRED || this == REQUIRES_NEW || this == NESTED;
 	}
 
-	/** Returns whether the method's failure marks an existing transaction as rollback-only. */
+	/**
+	 * Returns whether the method's failure marks an existing transaction as
+	 * rollback-only.
+	 */
 	boolean joins() {
 		return this == REQUIRED || this == SUPPORTS || this == MANDATORY;
 	}

@@ -158,8 +158,7 @@ abstract class TransactionTableSupport {
 
 	@Test
 	void failureBeforeTheCommitDiscardsTheEffectsAndAFailureAfterItDoesNot() {
-		for (Moment callback : List.of(Moment.BEFORE_COMMIT, Moment.LISTENER_BEFORE_COMMIT,
-				Moment.AFTER_COMMIT)) {
+		for (Moment callback : List.of(Moment.BEFORE_COMMIT, Moment.LISTENER_BEFORE_COMMIT, Moment.AFTER_COMMIT)) {
 			Call call = new Call(true);
 			this.callbacks.arm(callback, () -> {
 				throw new Failure();

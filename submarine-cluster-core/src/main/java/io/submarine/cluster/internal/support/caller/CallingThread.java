@@ -6,11 +6,13 @@ import reactor.core.scheduler.Schedulers;
 import org.springframework.util.ClassUtils;
 
 /**
- * Provides information about the current thread: whether it may block, and which cluster lock it is running under.
+ * Provides information about the current thread: whether it may block, and which cluster
+ * lock it is running under.
  */
 public final class CallingThread {
 
-	private static final boolean REACTOR = ClassUtils.isPresent("reactor.core.scheduler.Schedulers", CallingThread.class.getClassLoader());
+	private static final boolean REACTOR = ClassUtils.isPresent("reactor.core.scheduler.Schedulers",
+			CallingThread.class.getClassLoader());
 
 	/**
 	 * The lock under which the current thread runs. Declared as {@code AutoCloseable} to
