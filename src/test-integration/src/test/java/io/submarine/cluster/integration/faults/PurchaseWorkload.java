@@ -52,6 +52,9 @@ final class PurchaseWorkload {
 
 	private static final int GROUPS = 4;
 
+	/** This is more than the relay sends in one command. */
+	private static final int BULK_CHANGES = 250;
+
 	/**
 	 * The workload moves on to new reminders, because further calls would hide that an
 	 * earlier call has overwritten a later one.
@@ -140,6 +143,12 @@ final class PurchaseWorkload {
 
 	private Script randomTransaction() {
 		Script script = new Script("transaction");
+		if (FaultForm.choose(false, oneIn(400))) {
+			Kind kind = oneIn(2) ? Kind.RECEIPT : Kind.EVENT;
+			for (int i = 0; i < BULK_CHANGES; i++) {
+				addRandomChange(script, kind);
+			}
+		}
 		for (int left = ThreadLocalRandom.current().nextInt(1, 5); left > 0; left--) {
 			boolean undone = oneIn(6);
 			if (undone) {
