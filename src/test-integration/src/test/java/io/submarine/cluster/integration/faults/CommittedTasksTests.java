@@ -194,6 +194,8 @@ class CommittedTasksTests {
 	}
 
 	private static void freezeVictimInADeletion() throws Exception {
+		// The table is created in the background, and a transaction waits for it.
+		assertThat(victim.call("transaction receipt:" + numbers.incrementAndGet())).isEqualTo(DONE);
 		admin().execute("""
 				CREATE FUNCTION pass_gate() RETURNS trigger LANGUAGE plpgsql AS
 					'BEGIN PERFORM pg_advisory_xact_lock_shared(42); RETURN NULL; END';
