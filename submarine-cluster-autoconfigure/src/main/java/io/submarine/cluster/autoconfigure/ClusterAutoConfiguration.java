@@ -11,6 +11,7 @@ import io.submarine.cluster.internal.instance.ClusterInstance;
 import io.submarine.cluster.internal.properties.ClusterName;
 import io.submarine.cluster.internal.server.replicated.JRaftClusterServer;
 import io.submarine.cluster.internal.setup.ClusterCloser;
+import io.submarine.cluster.internal.setup.DetectedInitializers;
 import io.submarine.cluster.internal.workbench.LockingInterpreterStarter;
 import io.submarine.cluster.job.ClusterJobs;
 import io.submarine.cluster.lock.ClusterLocks;
@@ -26,6 +27,7 @@ import org.jspecify.annotations.Nullable;
 
 import org.springframework.beans.factory.ListableBeanFactory;
 import org.springframework.beans.factory.ObjectProvider;
+import org.springframework.beans.factory.config.ConfigurableListableBeanFactory;
 import org.springframework.boot.ApplicationArguments;
 import org.springframework.boot.LazyInitializationExcludeFilter;
 import org.springframework.boot.autoconfigure.AutoConfiguration;
@@ -41,6 +43,7 @@ import org.springframework.context.annotation.Bean;
 import org.springframework.context.annotation.Import;
 import org.springframework.context.annotation.Lazy;
 import org.springframework.context.annotation.Primary;
+import org.springframework.core.env.Environment;
 
 /**
  * Auto-configuration for the clusters that this application instance belongs to.
@@ -253,6 +256,11 @@ public final class ClusterAutoConfiguration {
 	@Bean("submarine.isolatingListenerFactory")
 	static IsolatingListenerFactory isolatingListenerFactory() {
 		return new IsolatingListenerFactory();
+	}
+
+	@Bean("submarine.databaseInitializers")
+	static DetectedInitializers databaseInitializers(ConfigurableListableBeanFactory beans, Environment environment) {
+		return new DetectedInitializers(beans, environment);
 	}
 
 	@Bean(ClusterCloser.NAME)

@@ -62,10 +62,15 @@ final class OutboxSql {
 			.formatted(table);
 		// For the operator >, H2 would read all rows of the previous kind.
 		String laterKind = (this.schema.isPostgres() || this.schema.isMySql()) ? "kind > ?" : "kind >= CONCAT(?, '0')";
-		this.nextKind = query(select("name", "name = ? AND " + laterKind + " ORDER BY name, kind, seq LIMIT 1"));
+		// H2 only uses an index whose first columns the order names. MariaDB sorts if the
+		// order names a constant column whose collation differs from the connection's.
+		boolean named = !this.schema.isMySql();
+		this.nextKind = query(select("name",
+				"name = ? AND %s ORDER BY %skind, seq LIMIT 1".formatted(laterKind, named ? "name, " : "")));
+		this.ofKind = query(select("name", "name = ? AND kind = ? AND seq > ? AND seq <= ? ORDER BY %sseq LIMIT ?"
+			.formatted(named ? "name, kind, " : "")));
+		// H2 returns the first row if the descending order also names the other columns.
 		this.last = query(select("name", "name = ? AND kind = ? ORDER BY seq DESC LIMIT 1"));
-		this.ofKind = query(
-				select("name", "name = ? AND kind = ? AND seq > ? AND seq <= ? ORDER BY name, kind, seq LIMIT ?"));
 		// For an equality, PostgreSQL can choose the index whose last column is the ID.
 		this.content = query(
 				"(SELECT %scontent FROM %s WHERE id BETWEEN ? AND ? ORDER BY id)".formatted(COLUMNS, table));

@@ -9,7 +9,6 @@ import java.util.stream.Stream;
 import javax.sql.DataSource;
 
 import io.submarine.cluster.ClusterStartException;
-import io.submarine.cluster.internal.jdbc.DatabaseInitializers;
 import io.submarine.cluster.internal.properties.ClusterName;
 import io.submarine.cluster.internal.properties.DefaultAddress;
 import io.submarine.cluster.internal.support.concurrent.Loggers;
@@ -95,7 +94,7 @@ public record ApplicationDatabase(ClusterName name, ConfigurableListableBeanFact
 	}
 
 	void runInitializers() {
-		DatabaseInitializers.run(this.beans, this.environment);
+		new DetectedInitializers(this.beans, this.environment).runAll();
 	}
 
 	private boolean isPresent(String type) {

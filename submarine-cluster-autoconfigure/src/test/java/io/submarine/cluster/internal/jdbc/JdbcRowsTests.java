@@ -8,6 +8,7 @@ import java.sql.SQLException;
 import java.sql.Statement;
 import java.time.Duration;
 import java.util.Deque;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -191,7 +192,7 @@ class JdbcRowsTests {
 	}
 
 	@Test
-	void costDoesNotGrowWithABacklogThatTheStatisticsDoNotKnow() throws SQLException {
+	void costDoesNotGrowWithABacklogThatTheStatisticsDoNotKnow() throws Exception {
 		assumeTrue(!is("h2"), "H2 does not count its reads");
 		Table shop = open();
 		assertThat(shop.rows.kinds()).isEmpty();
@@ -208,22 +209,26 @@ class JdbcRowsTests {
 			this.admin.execute("ANALYZE TABLE submarine_outbox");
 		}
 		fill(50, BACKLOG);
-		long before = reads();
-		useEveryStatement(shop.rows);
-		// A single scan would read all rows, or more than 100 pages of them.
-		assertThat(reads() - before).isPositive().isLessThan(isPostgres() ? 250 : 1_000);
+		Rows rows = shop.rows;
+		long last = this.admin.queryForObject("SELECT MAX(seq) FROM submarine_outbox WHERE kind = 'T1'", Long.class);
+		Map<String, Long> costs = new LinkedHashMap<>();
+		costs.put("kinds", cost(rows, () -> rows.kinds().size(), 2));
+		costs.put("last", cost(rows, () -> rows.last("T1"), last));
+		costs.put("ofKind", cost(rows, () -> rows.ofKind("T1", last / 2, last, 5).size(), 5));
+		costs.put("keys",
+				cost(rows, () -> rows.withKeys(Set.of(1_000L, 2_000L), Set.of(1L, 2L), 0, last, 5).size(), 7));
+		costs.put("cursor", cost(rows, () -> rows.withKeys(Set.of(), Set.of(1L), last / 2, last, 5).size(), 5));
+		costs.put("content", cost(rows, () -> rows.content(BACKLOG), ByteString.EMPTY));
+		costs.put("delete", cost(rows, () -> rows.delete(List.of(1_000L, (long) BACKLOG)), true));
+		// A scan would read thousands of rows, or more than 100 pages of them.
+		assertThat(costs.values()).as("%s", costs).allMatch((cost) -> cost > 0 && cost < 100);
 	}
 
-	private static void useEveryStatement(Rows rows) throws SQLException {
-		// Counting the reads has ended the session on PostgreSQL.
+	private long cost(Rows rows, Callable<Object> statement, Object expected) throws Exception {
 		rows.close();
-		assertThat(rows.kinds()).containsExactly("T0", "T1");
-		long last = rows.last("T1");
-		assertThat(rows.ofKind("T1", last - 1_000, last, 5)).hasSize(5);
-		assertThat(rows.withKeys(Set.of(1_000L, 2_000L), Set.of(1L, 2L), 0, last, 5)).hasSize(7);
-		assertThat(rows.withKeys(Set.of(), Set.of(1L), last - 1_000, last, 5)).hasSize(5);
-		assertThat(rows.content(BACKLOG)).isNotNull();
-		assertThat(rows.delete(List.of(1_000L, (long) BACKLOG))).isTrue();
+		long before = reads();
+		assertThat(statement.call()).isEqualTo(expected);
+		return reads() - before;
 	}
 
 	/** Counts the pages that PostgreSQL has read, or the rows that MySQL has read. */

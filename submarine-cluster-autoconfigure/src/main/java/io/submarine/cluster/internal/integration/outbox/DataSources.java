@@ -1,12 +1,11 @@
 package io.submarine.cluster.internal.integration.outbox;
 
+import java.util.function.Predicate;
+
 import javax.sql.DataSource;
 
 import org.jspecify.annotations.Nullable;
 
-import org.springframework.beans.factory.BeanFactory;
-import org.springframework.boot.jdbc.metadata.DataSourcePoolMetadata;
-import org.springframework.boot.jdbc.metadata.DataSourcePoolMetadataProvider;
 import org.springframework.jdbc.datasource.AbstractDriverBasedDataSource;
 import org.springframework.jdbc.datasource.DataSourceTransactionManager;
 import org.springframework.jdbc.datasource.DelegatingDataSource;
@@ -24,19 +23,10 @@ import org.springframework.util.ClassUtils;
  */
 final class DataSources {
 
-	/** Leaves room for the connections of database mode, and of a second cluster. */
-	private static final int SPARING_POOL_SIZE = 8;
-
-	private static final boolean ORM = isPresent("org.springframework.orm.jpa.JpaTransactionManager");
-
-	private static final boolean POOL_METADATA = isPresent(
-			"org.springframework.boot.jdbc.metadata.DataSourcePoolMetadataProvider");
+	private static final boolean ORM = ClassUtils.isPresent("org.springframework.orm.jpa.JpaTransactionManager",
+			DataSources.class.getClassLoader());
 
 	private DataSources() {
-	}
-
-	private static boolean isPresent(String type) {
-		return ClassUtils.isPresent(type, DataSources.class.getClassLoader());
 	}
 
 	/**
@@ -57,10 +47,11 @@ final class DataSources {
 	/**
 	 * Returns whether the relay can keep a connection without starving the application.
 	 */
-	static boolean sparesConnection(DataSource source, BeanFactory beans) {
+	static boolean sparesConnection(DataSource source, Predicate<DataSource> isLargePool) {
 		DataSource target = target(source);
+		// A routing data source would be unwrapped for the calling thread's tenant.
 		return target instanceof AbstractDriverBasedDataSource || target instanceof EmbeddedDatabase
-				|| (POOL_METADATA && Pools.isLarge(target, beans));
+				|| (!(target instanceof AbstractRoutingDataSource) && isLargePool.test(target));
 	}
 
 	/**
@@ -74,23 +65,6 @@ final class DataSources {
 				return (jpa.getJpaDialect().getClass() != DefaultJpaDialect.class) ? jpa.getDataSource() : null;
 			}
 			return (manager instanceof HibernateTransactionManager hibernate) ? hibernate.getDataSource() : null;
-		}
-
-	}
-
-	/**
-	 * Contains the code that needs spring-boot-jdbc, which is an optional dependency.
-	 */
-	private static final class Pools {
-
-		static boolean isLarge(DataSource source, BeanFactory beans) {
-			// A routing data source would be unwrapped for the calling thread's tenant.
-			return !(source instanceof AbstractRoutingDataSource)
-					&& beans.getBeanProvider(DataSourcePoolMetadataProvider.class)
-						.stream()
-						.map((provider) -> provider.getDataSourcePoolMetadata(source))
-						.map((pool) -> (pool != null) ? pool.getMax() : null)
-						.anyMatch((max) -> max != null && (max < 0 || max >= SPARING_POOL_SIZE));
 		}
 
 	}

@@ -7,6 +7,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.function.Function;
 
 import javax.sql.DataSource;
 
@@ -14,19 +15,15 @@ import io.submarine.cluster.internal.instance.ClusterInstance;
 import io.submarine.cluster.internal.instance.ClusterParts;
 import io.submarine.cluster.internal.instance.ClusterParts.Services;
 import io.submarine.cluster.internal.integration.transaction.TransactionManagers;
-import io.submarine.cluster.internal.jdbc.DatabaseInitializers;
 import io.submarine.cluster.internal.jdbc.OutboxDatabase;
 import io.submarine.cluster.internal.jdbc.OutboxDatabase.Setup;
 import io.submarine.cluster.internal.outbox.Outbox;
-import io.submarine.cluster.internal.properties.ClusterName;
-import io.submarine.cluster.internal.properties.ClusterProperties.Database.InitializeSchema;
 import io.submarine.cluster.internal.support.concurrent.Clock;
 
 import org.springframework.beans.factory.BeanFactoryInitializer;
 import org.springframework.beans.factory.DisposableBean;
 import org.springframework.beans.factory.ListableBeanFactory;
 import org.springframework.beans.factory.config.ConfigurableListableBeanFactory;
-import org.springframework.boot.context.properties.bind.Binder;
 import org.springframework.context.SmartLifecycle;
 import org.springframework.core.env.ConfigurableEnvironment;
 import org.springframework.transaction.PlatformTransactionManager;
@@ -48,6 +45,10 @@ final class OutboxRegistrar implements BeanFactoryInitializer<ListableBeanFactor
 
 	private final TransactionManagers managers;
 
+	private final DatabaseInitializers initializers;
+
+	private final Function<DataSource, Setup> setups;
+
 	private final List<ClusterParts> clusters = new CopyOnWriteArrayList<>();
 
 	private final Map<String, Registered> outboxes = new ConcurrentHashMap<>();
@@ -57,10 +58,12 @@ final class OutboxRegistrar implements BeanFactoryInitializer<ListableBeanFactor
 	private volatile boolean running;
 
 	OutboxRegistrar(ConfigurableListableBeanFactory beans, ConfigurableEnvironment environment,
-			TransactionManagers managers) {
+			TransactionManagers managers, DatabaseInitializers initializers, Function<DataSource, Setup> setups) {
 		this.beans = beans;
 		this.environment = environment;
 		this.managers = managers;
+		this.initializers = initializers;
+		this.setups = setups;
 	}
 
 	@Override
@@ -88,7 +91,8 @@ final class OutboxRegistrar implements BeanFactoryInitializer<ListableBeanFactor
 			.add(name, manager, new JdbcOutboxTable(database, dataSource, migrations));
 		// A scoped bean repeats its name. The outbox of its former manager still relays
 		// on demand, but no longer keeps a connection.
-		Registered former = this.outboxes.put(cluster.clusterName() + " " + name, new Registered(outbox, database, dataSource));
+		Registered former = this.outboxes.put(cluster.clusterName() + " " + name,
+				new Registered(outbox, database, dataSource));
 		if (former != null) {
 			former.outbox().stop();
 		}
@@ -109,7 +113,7 @@ final class OutboxRegistrar implements BeanFactoryInitializer<ListableBeanFactor
 			return;
 		}
 		if (!this.migrated) {
-			DatabaseInitializers.run(this.beans, this.environment);
+			this.initializers.runAll();
 			// Database mode creates its own tables, unless that would break a restore.
 			for (ClusterParts cluster : this.clusters) {
 				if (cluster.localServer() != null) {
@@ -118,11 +122,7 @@ final class OutboxRegistrar implements BeanFactoryInitializer<ListableBeanFactor
 			}
 			this.migrated = true;
 		}
-		InitializeSchema schema = Binder.get(this.environment)
-			.bind(ClusterName.SUBMARINE.property("database.initialize-schema"), InitializeSchema.class)
-			.orElse(InitializeSchema.ALWAYS);
-		database.migrated(
-				new Setup(schema == InitializeSchema.ALWAYS, DataSources.sparesConnection(dataSource, this.beans)));
+		database.migrated(this.setups.apply(dataSource));
 	}
 
 	@Override

@@ -1,7 +1,8 @@
-package io.submarine.cluster.internal.jdbc;
+package io.submarine.cluster.internal.setup;
 
 import java.util.List;
 
+import io.submarine.cluster.internal.integration.outbox.DatabaseInitializers;
 import io.submarine.cluster.internal.support.concurrent.Loggers;
 import org.slf4j.Logger;
 
@@ -18,25 +19,24 @@ import org.springframework.util.ClassUtils;
  * precede the creation of our tables, because Flyway rejects a schema that contains
  * tables but has no history.
  */
-public final class DatabaseInitializers {
+public record DetectedInitializers(ConfigurableListableBeanFactory beans,
+		Environment environment) implements DatabaseInitializers {
 
-	private static final Logger log = Loggers.get(DatabaseInitializers.class);
+	private static final Logger log = Loggers.get(DetectedInitializers.class);
 
 	private static final String DETECTOR = "org.springframework.boot.sql.init.dependency.DatabaseInitializerDetector";
 
-	private DatabaseInitializers() {
-	}
-
 	/** Runs the initializers, unless one of them is waiting for this call. */
-	public static void run(ConfigurableListableBeanFactory beans, Environment environment) {
-		List<String> initializers = ClassUtils.isPresent(DETECTOR, beans.getBeanClassLoader())
-				? Detection.detect(beans, environment) : List.of();
-		if (initializers.stream().anyMatch(beans::isCurrentlyInCreation)) {
+	@Override
+	public void runAll() {
+		List<String> initializers = ClassUtils.isPresent(DETECTOR, this.beans.getBeanClassLoader())
+				? Detection.detect(this.beans, this.environment) : List.of();
+		if (initializers.stream().anyMatch(this.beans::isCurrentlyInCreation)) {
 			return;
 		}
 		for (String initializer : initializers) {
 			try {
-				beans.getBean(initializer);
+				this.beans.getBean(initializer);
 			}
 			catch (BeanCreationException ex) {
 				if (!ex.contains(BeanCurrentlyInCreationException.class)) {
