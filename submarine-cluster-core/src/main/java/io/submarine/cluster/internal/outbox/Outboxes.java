@@ -2,7 +2,9 @@ package io.submarine.cluster.internal.outbox;
 
 import java.time.Duration;
 import java.util.List;
+import java.util.Map;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.function.Consumer;
 
@@ -26,6 +28,9 @@ public final class Outboxes {
 
 	private final List<Registered> all = new CopyOnWriteArrayList<>();
 
+	/** The former manager of a scoped bean may have lost its database. */
+	private final Map<String, Outbox> newestByName = new ConcurrentHashMap<>();
+
 	private volatile Consumer<TaskKey> worker = (handler) -> {
 	};
 
@@ -40,6 +45,7 @@ public final class Outboxes {
 	 */
 	public Outbox add(String name, Object manager, OutboxTable table) {
 		Outbox outbox = new Outbox(this.context, name, table);
+		this.newestByName.put(name, outbox);
 		this.all.add(new Registered(outbox, manager, table));
 		this.context.client().precedence().relayTasksWith(this::barrier);
 		return outbox;
@@ -74,17 +80,20 @@ public final class Outboxes {
 	}
 
 	private CompletableFuture<?> barrier(List<TaskEdit> edits) {
-		return CompletableFuture.allOf(this.all.stream()
-			.flatMap((each) -> edits.stream().map(each.outbox()::barrier))
+		return CompletableFuture.allOf(this.newestByName.values()
+			.stream()
+			.flatMap((outbox) -> edits.stream().map(outbox::barrier))
 			.toArray(CompletableFuture<?>[]::new));
 	}
 
 	/** Waits up to a second until the committed tasks of a type have been sent. */
 	public void awaitSweep(String type) {
-		Callbacks.await(CompletableFuture
-			.allOf(this.all.stream().map((each) -> each.outbox().sweep(type)).toArray(CompletableFuture<?>[]::new)),
-				SWEEP_TIMEOUT, (incomplete) -> {
-				});
+		CompletableFuture<?> swept = CompletableFuture.allOf(this.newestByName.values()
+			.stream()
+			.map((outbox) -> outbox.sweep(type))
+			.toArray(CompletableFuture<?>[]::new));
+		Callbacks.await(swept, SWEEP_TIMEOUT, (incomplete) -> {
+		});
 	}
 
 	private record Registered(Outbox outbox, Object manager, OutboxTable table) {

@@ -23,10 +23,13 @@ final class RelaySteps {
 	 * The interval of passes under a steady stream of tasks. Each pass costs writes of
 	 * the relay and the worker, whose flushes delay the application's commits.
 	 */
-	private static final long PACE_NANOS = Duration.ofMillis(40).toNanos();
+	private static final long PACE_NANOS = Duration.ofMillis(100).toNanos();
 
-	/** The number of passes that need not wait after a quiet time. */
-	private static final int BURST = 5;
+	/**
+	 * The number of passes that do not wait, after an interval has collected only one
+	 * commit. The application is then idle, or waits for each task.
+	 */
+	private static final int FREE_PASSES = 20;
 
 	final Requests requests = new Requests();
 
@@ -46,6 +49,8 @@ final class RelaySteps {
 
 	private long passAt;
 
+	private int freePasses;
+
 	RelaySteps(Outbox.Context context, String outbox, Rows table, RowKeys keys) {
 		this.context = context;
 		this.table = table;
@@ -53,7 +58,7 @@ final class RelaySteps {
 		this.sender = new Sender(context, outbox, table, keys);
 		this.sweeps = new Sweeps(context, table, keys, this.sender, this.requests);
 		this.sweepAt = context.nanoTime();
-		this.passAt = this.sweepAt - BURST * PACE_NANOS;
+		this.passAt = this.sweepAt;
 	}
 
 	/**
@@ -90,11 +95,11 @@ final class RelaySteps {
 
 	private void passCommits() throws SQLException {
 		long now = this.context.nanoTime();
-		long wait = this.passAt - now;
-		if (wait <= 0 || !this.requests.commitsCanWait()) {
+		if (now - this.passAt >= 0 || !this.requests.commitsCanWait()) {
 			List<Request> commits = this.requests.take(false);
 			if (!commits.isEmpty()) {
-				this.passAt = now + Math.clamp(wait, -BURST * PACE_NANOS, 0) + PACE_NANOS;
+				this.freePasses = (this.freePasses > 0) ? this.freePasses - 1 : (commits.size() == 1) ? FREE_PASSES : 0;
+				this.passAt = (this.freePasses > 0) ? now : now + PACE_NANOS;
 				pass(commits);
 			}
 		}

@@ -106,10 +106,10 @@ class RelayStepsTests {
 		for (int i = 0; i < 1_000; i++) {
 			CompletableFuture<Boolean> done = queue(commit(Action.ENQUEUE, "" + i, ""));
 			this.world.run(this.relay, false, Duration.ofMillis(1));
-			assertThat(done.isDone() || i > 4).as("the first tasks do not wait").isTrue();
+			assertThat(done.isDone() || i > 15).as("the first tasks do not wait").isTrue();
 		}
 		assertThat(this.world.commands).hasSizeBetween(25, 35);
-		assertThat(this.world.applied).hasSizeGreaterThan(960);
+		assertThat(this.world.applied).hasSizeGreaterThan(900);
 		Row task = commit(Action.ENQUEUE, "last", "");
 		var _ = queue(task);
 		var _ = barrier("last", "");
@@ -118,6 +118,21 @@ class RelayStepsTests {
 		CompletableFuture<Boolean> event = queue(this.world.commit(this.world.insertEvent()));
 		this.world.run(this.relay, false, Duration.ZERO);
 		assertThat(event).isCompleted();
+	}
+
+	@Test
+	void applicationThatWaitsForEachTaskIsRarelyDelayed() throws SQLException {
+		int delayed = 0;
+		for (int i = 0; i < 100; i++) {
+			CompletableFuture<Boolean> done = queue(commit(Action.ENQUEUE, "" + i, ""));
+			this.world.run(this.relay, false, Duration.ZERO);
+			if (!done.isDone()) {
+				delayed++;
+				this.world.run(this.relay, false, Duration.ofMillis(100));
+			}
+		}
+		assertThat(delayed).isLessThanOrEqualTo(5);
+		assertThat(this.world.applied).hasSize(100);
 	}
 
 	@Test

@@ -151,9 +151,8 @@ final class LockInterceptor implements MethodInterceptor {
 		if (lock == null) {
 			throw new LockTimeoutException(name, method.timeout, holder(name));
 		}
-		// A transaction or stage can keep the lock, but it protects the thread only
-		// during
-		// the calls.
+		// A transaction or stage can keep the lock, but it protects the thread
+		// only during the calls.
 		lock.detach();
 		hold = new Hold(owner, lock);
 		this.holds.put(owner, hold);
