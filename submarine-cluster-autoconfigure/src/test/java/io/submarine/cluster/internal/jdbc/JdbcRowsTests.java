@@ -167,7 +167,13 @@ class JdbcRowsTests {
 		if (!isPostgres()) {
 			dirty.setTransactionIsolation("TRANSACTION_READ_UNCOMMITTED");
 		}
-		Table shop = open("shop", dirty, true);
+		// The relay borrows the connections of a pool that it cannot copy.
+		Table shop = open("shop", new DelegatingDataSource(dirty) {
+			@Override
+			public boolean isWrapperFor(Class<?> type) {
+				return false;
+			}
+		}, true);
 		List<Row> committed = Stream.of(1, 3, 5, 7).map((id) -> shop.commit(row(id, "EVENT", 0, 1))).toList();
 		uncommitted("INSERT INTO submarine_outbox (id, name, kind, task_group, content) "
 				+ "VALUES (2, 'shop', 'EVENT', 1, ''), (8, 'shop', 'OPEN', 1, '')");
