@@ -9,10 +9,10 @@ import { listSection } from './list.js';
 const CHANGE_TONES = { PUT: 'accent', JOINED: 'good', RECOVERED: 'good', SUSPECT: 'warn', LOST: 'bad' };
 
 const MEMBER_KEY = /^_cluster\/(?:servers|interpreters)\/(.+)$/s;
-const JOB_KEY = /^_cluster\/jobs\/(?!!outbox\/)(.+)$/s;
+const JOB_KEY = /^_cluster\/jobs\/(?!!)(.+)$/s;
 const LOCK_KEY = /^_cluster\/locks\/(.+?)(?:\/![^/]*)?$/s;
 
-/** Locks and the receipts of the outbox change so often that they would displace all other rows. */
+/** Locks change so often that they would displace all other rows. The entries under jobs are internal markers. */
 const isRoutine = ({ about }) => /^_cluster\/(?:jobs|locks)\//.test(about);
 
 const changeLabel = ({ kind, details }) => (details.cause?.endsWith('EXPIRED') ? 'Expired' : capitalized(kind));
