@@ -277,7 +277,8 @@ class ObservedClientTests {
 	void callsAreDelegatedUnchangedWhenNoObservationHandlerIsRegistered(Method call) throws Exception {
 		ClusterClient target = mock(ClusterClient.class);
 		Object[] arguments = Stream.of(call.getParameterTypes())
-			.map((type) -> (type == boolean.class) ? (Object) true : null)
+			.map((type) -> (type == boolean.class) ? (Object) true
+					: (type == Command.class) ? Command.getDefaultInstance() : null)
 			.toArray();
 		call.invoke(new ObservedClient(target, ObservationRegistry.create()), arguments);
 		assertThat(Mockito.mockingDetails(target).getInvocations()).singleElement().satisfies((invocation) -> {
