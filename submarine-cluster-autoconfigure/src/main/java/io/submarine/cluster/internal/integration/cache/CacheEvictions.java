@@ -14,7 +14,6 @@ import java.util.UUID;
 import java.util.WeakHashMap;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CopyOnWriteArrayList;
-import java.util.concurrent.atomic.AtomicLongArray;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
@@ -99,12 +98,7 @@ final class CacheEvictions implements BeanPostProcessor, BeanFactoryInitializer<
 	 */
 	private final Map<String, EvictionQueue> inboxes;
 
-	/**
-	 * Counters of local and received changes, indexed by a hash of the cache name and the
-	 * key. A load compares the counters before and after loading to detect a concurrent
-	 * change.
-	 */
-	private final AtomicLongArray changes = new AtomicLongArray(1024);
+	final KeyVersions versions = new KeyVersions();
 
 	/** The cache names and keys that have been read under each lock. */
 	private final Map<ClusterLock, Set<List<Object>>> readUnderLock = Collections.synchronizedMap(new WeakHashMap<>());
@@ -248,25 +242,9 @@ final class CacheEvictions implements BeanPostProcessor, BeanFactoryInitializer<
 		}
 	}
 
-	/**
-	 * Records a change to a key, so that loads of that key that are in progress discard
-	 * their values. A null key affects all keys of the cache.
-	 */
-	void changed(String cache, @Nullable Object key) {
-		this.changes.incrementAndGet(slot(cache, key));
-	}
-
-	/**
-	 * Returns a version number that increases whenever the key is changed or the cache is
-	 * cleared. Hash collisions can also increase it when other keys change.
-	 */
-	long version(String cache, Object key) {
-		return this.changes.get(slot(cache, key)) + this.changes.get(slot(cache, null));
-	}
-
 	void missed(String cache, Object key) {
 		Map<List<Object>, Long> own = misses.get();
-		own.put(List.of(this.sender, cache, key), version(cache, key));
+		own.put(List.of(this.sender, cache, key), this.versions.ofLoad(cache, key));
 		if (own.size() > MAX_MISSES_PER_THREAD) {
 			own.remove(own.keySet().iterator().next());
 		}
@@ -293,7 +271,7 @@ final class CacheEvictions implements BeanPostProcessor, BeanFactoryInitializer<
 			first |= (read.size() < MAX_KEYS_PER_LOCK) ? read.add(entry) : !read.contains(entry);
 		}
 		if (first) {
-			changed(cache, key);
+			this.versions.discardLoads(cache, key);
 		}
 		return first;
 	}
@@ -302,10 +280,6 @@ final class CacheEvictions implements BeanPostProcessor, BeanFactoryInitializer<
 	boolean isBehind() {
 		ClusterEventTemplate events = this.publisher;
 		return events != null && events.isBehind();
-	}
-
-	private int slot(String cache, @Nullable Object key) {
-		return Math.floorMod(Objects.hash(cache, key), this.changes.length());
 	}
 
 	@Override
@@ -341,7 +315,7 @@ final class CacheEvictions implements BeanPostProcessor, BeanFactoryInitializer<
 	}
 
 	private void receive(Eviction eviction) {
-		changed(eviction.cache(), eviction.toKey());
+		this.versions.changed(eviction.cache(), eviction.toKey());
 		Objects.requireNonNull(this.inboxes.get(eviction.cache())).add(eviction);
 	}
 

@@ -1,7 +1,9 @@
 package io.submarine.cluster.internal.integration.cache;
 
 import java.util.ArrayList;
+import java.util.HashSet;
 import java.util.List;
+import java.util.Set;
 import java.util.function.Consumer;
 
 import io.submarine.cluster.internal.support.caller.CurrentTransaction;
@@ -18,6 +20,9 @@ final class PendingCorrections implements Frame.Participant {
 	private final Frame frame;
 
 	private final List<Correction> corrections = new ArrayList<>();
+
+	/** The caches and keys that the transaction has changed. */
+	private final Set<Changed> changed = new HashSet<>();
 
 	/** How many corrections were added before the last rollback to a savepoint. */
 	private int undone;
@@ -40,9 +45,29 @@ final class PendingCorrections implements Frame.Participant {
 		add(CurrentTransaction.frameOrScope(), new Correction(task, false));
 	}
 
+	/** Records that the current transaction has changed a key, or all keys for null. */
+	static void changed(String cache, @Nullable Object key) {
+		Frame frame = CurrentTransaction.frame();
+		if (frame != null) {
+			of(frame).changed.add(new Changed(cache, key));
+		}
+	}
+
+	/** Returns whether the current transaction has changed a key. */
+	static boolean hasChanged(String cache, Object key) {
+		Frame frame = CurrentTransaction.frame();
+		return frame != null && frame.joined(PendingCorrections.class) instanceof PendingCorrections pending
+				&& (pending.changed.contains(new Changed(cache, key))
+						|| pending.changed.contains(new Changed(cache, null)));
+	}
+
+	private static PendingCorrections of(Frame frame) {
+		return frame.join(PendingCorrections.class, () -> new PendingCorrections(frame));
+	}
+
 	private static void add(@Nullable Frame frame, Correction correction) {
 		if (frame != null) {
-			frame.join(PendingCorrections.class, () -> new PendingCorrections(frame)).corrections.add(correction);
+			of(frame).corrections.add(correction);
 		}
 	}
 
@@ -68,6 +93,10 @@ final class PendingCorrections implements Frame.Participant {
 			// One failing cache must not leave stale values in the others.
 			Callbacks.logged(() -> task.accept(committed)).run();
 		}
+	}
+
+	private record Changed(String cache, @Nullable Object key) {
+
 	}
 
 	private record Correction(Consumer<Boolean> task, boolean repeated) {

@@ -7,10 +7,12 @@ import java.util.function.BooleanSupplier;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
 
+import io.submarine.cluster.internal.support.caller.CurrentTransaction;
 import org.jspecify.annotations.Nullable;
 
 import org.springframework.cache.Cache;
 import org.springframework.cache.interceptor.AbstractCacheInvoker;
+import org.springframework.cache.support.NoOpCache;
 import org.springframework.util.ClassUtils;
 
 /**
@@ -96,7 +98,15 @@ final class SharedCache implements Cache {
 		if (this.evictions.isFirstReadUnderLock(getName(), key) || this.evictions.isBehind()) {
 			CacheEvictions.locally(() -> this.local.evictIfPresent(key));
 		}
-		return this.local;
+		return forTransaction(key);
+	}
+
+	/**
+	 * Bypasses the cache for a key that the current transaction has changed. Other
+	 * threads must not see its value yet, and it must not see theirs.
+	 */
+	private Cache forTransaction(Object key) {
+		return PendingCorrections.hasChanged(getName(), key) ? new NoOpCache(getName()) : this.local;
 	}
 
 	private <T> @Nullable T found(Object key, @Nullable T value) {
@@ -134,8 +144,12 @@ final class SharedCache implements Cache {
 		this.used = true;
 		Load load = this.miss.getAndSet(null);
 		if (load != null && load.annotated() && load.key().equals(key)) {
-			this.local.put(key, value);
+			forTransaction(key).put(key, value);
 			endLoad(load);
+		}
+		else if (CurrentTransaction.frame() != null && !CacheEvictions.isLocalOnly()) {
+			putAfterCommit(key, value, (load != null && load.key().equals(key)) ? load : beginLoad(key));
+			this.evictions.send(getName(), key);
 		}
 		else {
 			beforeChange(key, () -> holds(key, value));
@@ -148,6 +162,22 @@ final class SharedCache implements Cache {
 		}
 	}
 
+	/**
+	 * Caches a transaction's value once it is committed, unless the key changes again.
+	 */
+	private void putAfterCommit(Object key, @Nullable Object value, Load since) {
+		// This put accounts for one change.
+		Load expected = new Load(key, since.version() + 1, false);
+		PendingCorrections.once((committed) -> {
+			if (committed && expected.version() == this.evictions.versions.current(getName(), key)) {
+				CacheEvictions.locally(() -> this.local.put(key, value));
+				evictIfChanged(expected);
+			}
+		});
+		beforeChange(key, () -> holds(key, value));
+		CacheEvictions.locally(() -> this.local.evictIfPresent(key));
+	}
+
 	@Override
 	public @Nullable ValueWrapper putIfAbsent(Object key, @Nullable Object value) {
 		// The miss that started the load was seen either by this thread, or by this
@@ -155,13 +185,13 @@ final class SharedCache implements Cache {
 		Load first = this.miss.getAndSet(null);
 		Long missed = this.evictions.takeMiss(getName(), key);
 		Load seen = (first != null && first.key().equals(key)) ? first : beginLoad(key);
-		ValueWrapper present = this.local.putIfAbsent(key, value);
+		ValueWrapper present = forTransaction(key).putIfAbsent(key, value);
 		endLoad((present != null) ? null : (missed != null) ? new Load(key, missed, false) : seen);
 		return present;
 	}
 
 	private Load beginLoad(Object key) {
-		return new Load(key, this.evictions.version(getName(), key), false);
+		return new Load(key, this.evictions.versions.ofLoad(getName(), key), false);
 	}
 
 	private Load beginMiss(Object key) {
@@ -169,7 +199,7 @@ final class SharedCache implements Cache {
 			.dropWhile(Cache.class::isAssignableFrom)
 			.limit(1)
 			.anyMatch(AbstractCacheInvoker.class::isAssignableFrom));
-		return new Load(key, this.evictions.version(getName(), key), annotated);
+		return new Load(key, this.evictions.versions.ofLoad(getName(), key), annotated);
 	}
 
 	/**
@@ -195,7 +225,7 @@ final class SharedCache implements Cache {
 	}
 
 	private void evictIfChanged(Load load) {
-		if (load.version() != this.evictions.version(getName(), load.key())) {
+		if (load.version() != this.evictions.versions.current(getName(), load.key())) {
 			CacheEvictions.locally(() -> this.local.evictIfPresent(load.key()));
 		}
 	}
@@ -241,9 +271,10 @@ final class SharedCache implements Cache {
 		if (CacheEvictions.isLocalOnly()) {
 			return;
 		}
-		this.evictions.changed(getName(), key);
+		this.evictions.versions.changed(getName(), key);
+		PendingCorrections.changed(getName(), key);
 		PendingCorrections.locally((committed) -> {
-			this.evictions.changed(getName(), key);
+			this.evictions.versions.changed(getName(), key);
 			if (!(committed && current.getAsBoolean())) {
 				CacheEvictions.locally((key != null) ? () -> this.local.evictIfPresent(key) : this.local::invalidate);
 			}

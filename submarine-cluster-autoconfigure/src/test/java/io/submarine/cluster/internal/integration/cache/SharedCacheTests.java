@@ -285,6 +285,50 @@ class SharedCacheTests {
 		assertThat(evicted).isCompletedWithValue(true);
 	}
 
+	@Test
+	void transactionAndOtherThreadsDoNotSeeEachOthersValuesOfAKeyThatItHasChanged() {
+		Instance writer = start(Prices.class);
+		Prices prices = writer.prices();
+		observedTransactions().executeWithoutResult((status) -> {
+			prices.remove("tea");
+			prices.update("milk", 2);
+			prices.update("salt", 2);
+			assertThat(List.of(prices.find("tea", () -> 2), prices.findOnce("tea", () -> 2))).containsOnly(2);
+			onAnotherThread(() -> Stream.of("tea", "milk")
+				.forEach((key) -> assertThat(prices.find(key, () -> 1)).as("the committed value").isOne()));
+			assertThat(List.of(prices.find("tea", () -> 2), prices.find("milk", () -> 2))).containsOnly(2);
+		});
+		assertThat(Stream.of("tea", "milk", "salt").map((key) -> prices.find(key, () -> 3))).containsExactly(3, 3, 2);
+	}
+
+	@Test
+	void transactionDoesNotCacheAKeyThatHasChangedSinceItsSnapshot() {
+		Instance a = start(Prices.class);
+		Instance b = start(Prices.class);
+		b.prices().find("tea", () -> 1);
+		observedTransactions().executeWithoutResult((status) -> {
+			onAnotherThread(() -> {
+				b.prices().remove("milk");
+				a.prices().remove("tea");
+				await().until(() -> b.keys("prices").isEmpty());
+			});
+			b.prices().find("tea", () -> 1);
+			b.prices().findOnce("milk", () -> 1);
+			b.prices().find("salt", () -> 1);
+		});
+		assertThat(b.keys("prices")).containsOnly("salt");
+	}
+
+	private static TransactionTemplate observedTransactions() {
+		JdbcTransactionManager manager = new JdbcTransactionManager(new DriverManagerDataSource("jdbc:h2:mem:"));
+		SpringTransactions.observe(manager, List.of());
+		return new TransactionTemplate(manager);
+	}
+
+	private static void onAnotherThread(Runnable work) {
+		CompletableFuture.runAsync(work, Thread.ofPlatform()::start).join();
+	}
+
 	private static void inTransaction(int outcome, Runnable work) {
 		TransactionSynchronizationManager.initSynchronization();
 		try {
@@ -339,9 +383,7 @@ class SharedCacheTests {
 	@Test
 	void transactionAwareCacheIsCheckedAgainAfterItHasAppliedACommit() {
 		Instance a = start(Transactional.class);
-		JdbcTransactionManager manager = new JdbcTransactionManager(new DriverManagerDataSource("jdbc:h2:mem:"));
-		SpringTransactions.observe(manager, List.of());
-		new TransactionTemplate(manager).executeWithoutResult((status) -> {
+		observedTransactions().executeWithoutResult((status) -> {
 			Stream.of("tea", "milk").forEach((key) -> a.prices().find(key, () -> 1));
 			CompletableFuture.runAsync(() -> a.prices().remove("tea"), Thread.ofPlatform()::start).join();
 		});
@@ -355,6 +397,10 @@ class SharedCacheTests {
 		server.prices().find("tea", () -> 1);
 		server.context().stop();
 		IntStream.range(0, 20_000).forEach(client.cache("prices")::evict);
+		if (this.instances.mode() == InBothModes.Mode.DATABASE) {
+			// The other instance keeps its quorum, so the evictions need not pile up.
+			client.prices().remove("tea");
+		}
 		server.context().start();
 		sync(client, server);
 		assertThat(server.keys("prices")).as("so many clear the cache").isEmpty();

@@ -11,6 +11,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.function.Supplier;
 
+import io.submarine.cluster.internal.support.concurrent.Clock;
 import io.submarine.cluster.internal.support.concurrent.Loggers;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -42,6 +43,8 @@ public final class Frame {
 
 	private final boolean readOnly;
 
+	private final long begunNanos = Clock.SYSTEM.nanoTime();
+
 	private final List<Action> actions = new ArrayList<>();
 
 	private final Map<Object, Participant> participants = new LinkedHashMap<>();
@@ -66,6 +69,14 @@ public final class Frame {
 	 */
 	public @Nullable Object manager() {
 		return this.manager;
+	}
+
+	/**
+	 * Returns when the transaction began, or when it was first used if its manager is not
+	 * a bean.
+	 */
+	public long begunNanos() {
+		return this.begunNanos;
 	}
 
 	public boolean isReadOnly() {
