@@ -15,9 +15,11 @@ import io.submarine.cluster.internal.actuator.metrics.DeploymentTag;
 import io.submarine.cluster.internal.event.ClusterEventListeners;
 import io.submarine.cluster.internal.integration.localstate.LocalStateReport;
 import io.submarine.cluster.internal.integration.session.StoredAttributes;
+import io.submarine.cluster.internal.integration.transaction.TransactionManagers;
 import io.submarine.cluster.internal.properties.ClusterProperties;
 import io.submarine.cluster.internal.properties.WorkbenchClusterProperties;
 import io.submarine.cluster.internal.setup.ClusterCloser;
+import io.submarine.cluster.internal.setup.DetectedInitializers;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
@@ -57,7 +59,7 @@ class AutoConfigurationBackOffTests {
 	/** Internal bean types that are public only because several packages use them. */
 	private static final Set<Class<?>> WIRING = Set.of(ClusterCloser.class, ClusterProperties.class,
 			WorkbenchClusterProperties.class, ClusterEventListeners.class, LocalStateReport.class,
-			StoredAttributes.class, DeploymentTag.class);
+			StoredAttributes.class, DeploymentTag.class, DetectedInitializers.class, TransactionManagers.class);
 
 	@ParameterizedTest
 	@MethodSource("replaceable")

@@ -12,10 +12,10 @@ import io.submarine.cluster.ReadFailedException;
  * work on any instance. A type without a slash gets the prefix
  * {@code <spring.application.name>/}.
  * <p>
- * Inside a writable database transaction, {@link #enqueue}, {@link #put} and
- * {@link #cancel} take effect if and only if that transaction commits. So do the other
- * changes if the transaction has already changed the same task. Otherwise, they take
- * effect immediately. Reads do not see the changes of an open transaction.
+ * Inside a database transaction, {@link #enqueue}, {@link #put} and {@link #cancel} take
+ * effect if and only if that transaction commits. So do the other changes if the
+ * transaction has already changed the same task. Otherwise, they take effect immediately.
+ * Reads do not see the changes of an open transaction.
  * <p>
  * A call that names an ID or a group follows all changes that transactions of this
  * application have committed for them, on any instance. It fails if these changes cannot

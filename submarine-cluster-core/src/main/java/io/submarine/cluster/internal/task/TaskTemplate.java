@@ -1,25 +1,19 @@
 package io.submarine.cluster.internal.task;
 
-import java.time.Duration;
 import java.time.Instant;
 import java.time.ZoneId;
 import java.util.List;
-import java.util.Objects;
 import java.util.Optional;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.ExecutionException;
 import java.util.regex.Pattern;
 
 import io.micrometer.observation.ObservationRegistry;
 import io.submarine.cluster.NotAppliedException;
 import io.submarine.cluster.NotAppliedException.Reason;
 import io.submarine.cluster.ReadFailedException;
-import io.submarine.cluster.internal.client.ReplyReader;
 import io.submarine.cluster.internal.client.observation.ObservedClient;
 import io.submarine.cluster.internal.outbox.Outboxes;
-import io.submarine.cluster.internal.outbox.TransactionRows;
-import io.submarine.cluster.internal.protocol.Command;
 import io.submarine.cluster.internal.protocol.Query;
 import io.submarine.cluster.internal.protocol.TaskEdit;
 import io.submarine.cluster.internal.protocol.TaskEdit.Action;
@@ -28,15 +22,11 @@ import io.submarine.cluster.internal.protocol.TaskQuery;
 import io.submarine.cluster.internal.protocol.TaskReply;
 import io.submarine.cluster.internal.protocol.TaskSelection;
 import io.submarine.cluster.internal.protocol.TaskView;
-import io.submarine.cluster.internal.support.caller.CurrentTransaction;
-import io.submarine.cluster.internal.support.caller.Frame;
-import io.submarine.cluster.internal.support.caller.ReactiveTransactions;
 import io.submarine.cluster.job.JobSchedule;
 import io.submarine.cluster.metadata.MetadataSerializer;
 import io.submarine.cluster.task.ClusterTasks;
 import io.submarine.cluster.task.Task;
 import io.submarine.cluster.task.TaskInfo;
-import org.jspecify.annotations.Nullable;
 
 /**
  * Implements {@link ClusterTasks}. Thread-safe.
@@ -55,30 +45,32 @@ public final class TaskTemplate implements ClusterTasks {
 
 	private final ObservedClient observed;
 
-	private final Outboxes outboxes;
+	private final TaskWriter writer;
 
 	/** Is false in the variant that ignores transactions. */
 	private final boolean transactional;
 
 	private final TaskTemplate immediate;
 
-	private volatile boolean supported;
-
 	public TaskTemplate(TaskEngine engine, MetadataSerializer serializer, ObservationRegistry observations,
 			Outboxes outboxes) {
-		this(engine, new TaskData(serializer), new ObservedClient(engine.calls.client(), observations), outboxes, true);
-		outboxes.onTasksStored(engine::stored);
-	}
-
-	private TaskTemplate(TaskEngine engine, TaskData data, ObservedClient observed, Outboxes outboxes,
-			boolean transactional) {
 		this.engine = engine;
 		this.calls = engine.calls;
-		this.data = data;
-		this.observed = observed;
-		this.outboxes = outboxes;
-		this.transactional = transactional;
-		this.immediate = transactional ? new TaskTemplate(engine, data, observed, outboxes, false) : this;
+		this.data = new TaskData(serializer);
+		this.observed = new ObservedClient(engine.calls.client(), observations);
+		this.writer = new TaskWriter(engine, this.observed, outboxes);
+		this.transactional = true;
+		this.immediate = new TaskTemplate(this);
+	}
+
+	private TaskTemplate(TaskTemplate original) {
+		this.engine = original.engine;
+		this.calls = original.calls;
+		this.data = original.data;
+		this.observed = original.observed;
+		this.writer = original.writer;
+		this.transactional = false;
+		this.immediate = this;
 	}
 
 	@Override
@@ -130,7 +122,7 @@ public final class TaskTemplate implements ClusterTasks {
 	 * @param token the token of the last run that the operator has seen, or 0 for any
 	 */
 	public void control(Action action, String type, String id, long token) {
-		send(edit(action, type, id).setToken(token).build(), true);
+		this.writer.send(edit(action, type, id).setToken(token).build(), true);
 	}
 
 	/** Converts a task to the edit that enqueues it. */
@@ -182,127 +174,22 @@ public final class TaskTemplate implements ClusterTasks {
 		return new NotAppliedException(Reason.INVALID_REQUEST, message, null);
 	}
 
-	/**
-	 * Applies an edit that belongs to the caller's transaction, if there is one.
-	 * @param named whether the caller has chosen the ID, so that rows may exist for it
-	 */
 	private String store(TaskEdit edit, boolean named) {
-		TransactionRows rows = currentRows();
-		if (rows != null) {
-			addRow(rows, edit);
-		}
-		else if (this.transactional && isInWritableTransaction()) {
-			throw invalid("The change of " + TaskKeys.describe(edit.getKey()) + " cannot be part of the current "
-					+ "transaction, which has no outbox. The outbox needs the table submarine_outbox, and a JDBC or JPA "
-					+ "transaction manager that is a bean. With a routing DataSource, only the default target has an "
-					+ "outbox. Without one, make the call in a @TransactionalEventListener method.");
-		}
-		else if (this.transactional && ReactiveTransactions.mayIncludeCaller()) {
-			throw invalid("The change of " + TaskKeys.describe(edit.getKey()) + " was not stored because "
-					+ ReactiveTransactions.REFUSAL);
+		if (this.transactional) {
+			this.writer.store(edit, named);
 		}
 		else {
-			send(edit, named || !edit.getGroup().isEmpty());
+			this.writer.send(edit, named);
 		}
 		return edit.getKey().getId();
 	}
 
-	private static boolean isInWritableTransaction() {
-		Frame frame = CurrentTransaction.frame();
-		return frame != null && !frame.isReadOnly();
-	}
-
-	/** A direct call would not find a task that the caller's transaction has stored. */
 	private void control(TaskEdit edit) {
-		TransactionRows rows = currentRows();
-		if (rows != null && rows.hasChanged(edit.getKey())) {
-			addRow(rows, edit);
+		if (this.transactional) {
+			this.writer.control(edit);
 		}
 		else {
-			send(edit, true);
-		}
-	}
-
-	private @Nullable TransactionRows currentRows() {
-		return this.transactional ? this.outboxes.current() : null;
-	}
-
-	private void addRow(TransactionRows rows, TaskEdit edit) {
-		this.calls.client().startIfNew();
-		// Only a quota that was last seen full makes the caller wait for the cluster.
-		if (rows.sawFullQuota() && TaskKeys.stores(edit) && isQuotaFull()) {
-			throw new NotAppliedException(Reason.STORE_FULL,
-					("The change of %s was not stored, because the tasks have reached their limit of memory "
-							+ "(submarine.cluster.tasks.max-size). Wait for the workers, or cancel failed tasks.")
-						.formatted(TaskKeys.describe(edit.getKey())),
-					null);
-		}
-		this.observed.store(edit.toBuilder().setCommitted(true).build(), rows::addTask);
-	}
-
-	private boolean isQuotaFull() {
-		return this.calls.await("read the quota of tasks",
-				() -> this.calls.query("read the quota of tasks", TaskQuery.newBuilder(), Query.Consistency.LOCAL)
-					.handle((reply, failure) -> failure != null || reply.getBytes() > reply.getMaxBytes()));
-	}
-
-	/** Waits until the cluster has applied the committed rows of a task and its group. */
-	private void awaitRows(TaskEdit edit) {
-		try {
-			this.calls.client().precedence().afterTasks(List.of(edit)).get();
-		}
-		catch (ExecutionException ex) {
-			throw new NotAppliedException(
-					(ex.getCause() instanceof NotAppliedException refused) ? refused.reason() : Reason.NO_QUORUM,
-					"The call for %s had no effect. %s".formatted(TaskKeys.describe(edit.getKey()),
-							Objects.requireNonNull(ex.getCause()).getMessage()),
-					ex.getCause());
-		}
-		catch (InterruptedException ex) {
-			Thread.currentThread().interrupt();
-			throw new NotAppliedException(Reason.NO_QUORUM,
-					"The call for %s had no effect, because the thread was interrupted."
-						.formatted(TaskKeys.describe(edit.getKey())),
-					ex);
-		}
-	}
-
-	private void send(TaskEdit edit, boolean mayHaveRows) {
-		awaitSupport();
-		if (mayHaveRows) {
-			awaitRows(edit);
-		}
-		String what = "The change of " + TaskKeys.describe(edit.getKey());
-		Command command = Command.newBuilder().setTaskEdit(edit).build();
-		ReplyReader.ofWrite(what, this.observed.write(what, command, this.calls.timeout()), (reply) -> reply).await();
-		if (edit.getDelayMillis() == 0) {
-			this.engine.stored(edit.getKey());
-		}
-	}
-
-	/**
-	 * Waits briefly for the format level, which a cluster raises shortly after its last
-	 * server was upgraded.
-	 */
-	private void awaitSupport() {
-		this.calls.client().startIfNew();
-		this.calls.client().startupWait().await(false);
-		long deadline = this.calls.nanoTime() + this.calls.timeout().toNanos();
-		try {
-			while (!this.supported) {
-				if (this.calls.await("read the format level", this.calls::isSupported)) {
-					this.supported = true;
-				}
-				else if (this.calls.nanoTime() - deadline > 0) {
-					throw invalid("The task was not changed because " + TaskCalls.NOT_UPGRADED + ".");
-				}
-				else {
-					this.calls.client().scheduler().park(Duration.ofMillis(100));
-				}
-			}
-		}
-		catch (ReadFailedException ex) {
-			throw new NotAppliedException(Reason.NO_QUORUM, "The task was not changed. Cause: " + ex.getMessage(), ex);
+			this.writer.send(edit, true);
 		}
 	}
 
@@ -319,8 +206,7 @@ public final class TaskTemplate implements ClusterTasks {
 	private Optional<TaskView> read(String type, String id, boolean withData) {
 		TaskEdit named = edit(Action.CANCEL, type, id).build();
 		try {
-			this.calls.client().startIfNew();
-			awaitRows(named);
+			this.writer.awaitRows(named);
 		}
 		catch (NotAppliedException ex) {
 			throw new ReadFailedException(String.valueOf(ex.getMessage()), ex.getCause());
@@ -349,8 +235,7 @@ public final class TaskTemplate implements ClusterTasks {
 	}
 
 	private List<TaskInfo> list(TaskSelection.Builder selection) {
-		this.calls.client().startIfNew();
-		this.outboxes.awaitSweep(selection.getType());
+		this.writer.awaitRows(selection.getType());
 		return select(selection, Query.Consistency.LINEARIZABLE).stream().map(TaskViews::task).toList();
 	}
 

@@ -187,12 +187,12 @@ abstract class TransactionTableSupport {
 	}
 
 	@Test
-	void readOnlyTransactionDelaysEverythingButTasks() {
+	void readOnlyTransactionDelaysEverything() {
 		TransactionTemplate readOnly = new TransactionTemplate(this.manager);
 		readOnly.setReadOnly(true);
 		Call call = new Call(false);
 		readOnly.executeWithoutResult((status) -> call.run());
-		assertThat(call.early).containsExactly(Kind.TASK);
+		assertThat(call.early).isEmpty();
 		assertThat(call.lockKept).isTrue();
 		assertThat(this.effects.arrived(call.name)).isEqualTo(Effects.ALL);
 		assertThat(this.effects.isStale(call.name)).isFalse();

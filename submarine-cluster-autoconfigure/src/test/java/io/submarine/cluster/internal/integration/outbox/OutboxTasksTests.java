@@ -24,9 +24,16 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
 import org.springframework.context.ConfigurableApplicationContext;
+import org.springframework.context.annotation.Bean;
+import org.springframework.context.annotation.Import;
+import org.springframework.core.env.Environment;
 import org.springframework.jdbc.core.JdbcTemplate;
+import org.springframework.jdbc.datasource.DriverManagerDataSource;
 import org.springframework.jdbc.support.JdbcTransactionManager;
 import org.springframework.transaction.PlatformTransactionManager;
+import org.springframework.transaction.annotation.EnableTransactionManagement;
+import org.springframework.transaction.annotation.Transactional;
+import org.springframework.transaction.interceptor.TransactionAspectSupport;
 import org.springframework.transaction.support.TransactionSynchronization;
 import org.springframework.transaction.support.TransactionSynchronizationManager;
 import org.springframework.transaction.support.TransactionTemplate;
@@ -169,6 +176,56 @@ class OutboxTasksTests {
 	}
 
 	@Test
+	void readOnlyTransactionChangesTasksOnlyIfItCommits() {
+		ConfigurableApplicationContext context = start();
+		ClusterTasks tasks = context.getBean(ClusterTasks.class);
+		TransactionTemplate readOnly = transactions(context);
+		readOnly.setReadOnly(true);
+		for (String id : List.of("rolled back", "committed")) {
+			readOnly.executeWithoutResult((status) -> {
+				tasks.enqueue(Task.of("mail", "x").id(id));
+				tasks.pause("mail", id);
+				if (id.equals("rolled back")) {
+					status.setRollbackOnly();
+				}
+			});
+		}
+		assertThat(tasks.list("mail")).singleElement()
+			.returns("committed", TaskInfo::id)
+			.returns(TaskInfo.State.PAUSED, TaskInfo::state);
+	}
+
+	@Test
+	void methodThatRejoinsTheOuterOfTwoManagersFollowsThatManager() {
+		ConfigurableApplicationContext context = this.instances.start(TwoDatabases.class, "url=" + this.url);
+		ClusterTasks tasks = context.getBean(ClusterTasks.class);
+		Scopes scopes = context.getBean(Scopes.class);
+		for (boolean outerCommits : List.of(true, false)) {
+			scopes.first(() -> {
+				scopes.second(() -> {
+					scopes.first(() -> tasks.enqueue(Task.of("mail", "x").id("first " + outerCommits)));
+					tasks.enqueue(Task.of("mail", "x").id("second " + !outerCommits));
+					commitIf(!outerCommits);
+				});
+				new TransactionTemplate(context.getBean("second", PlatformTransactionManager.class))
+					.executeWithoutResult(
+							(status) -> tasks.enqueue(Task.of("mail", "x").id("template " + outerCommits)));
+				commitIf(outerCommits);
+			});
+		}
+		assertThat(Stream.of("first", "second", "template")
+			.flatMap((name) -> Stream.of(name + " true", name + " false"))
+			.filter((id) -> tasks.find("mail", id).isPresent()))
+			.containsExactly("first true", "second true", "template true", "template false");
+	}
+
+	private static void commitIf(boolean commits) {
+		if (!commits) {
+			TransactionAspectSupport.currentTransactionStatus().setRollbackOnly();
+		}
+	}
+
+	@Test
 	void bulkTransactionIsSweptWithoutWaitingForThePeriodicSweep() {
 		ConfigurableApplicationContext context = startWithoutSweeps();
 		ClusterTasks tasks = context.getBean(ClusterTasks.class);
@@ -222,6 +279,37 @@ class OutboxTasksTests {
 			.isThrownBy(() -> new TransactionTemplate(notABean)
 				.executeWithoutResult((status) -> context.getBean(ClusterTasks.class).enqueue(Task.of("mail", "x"))))
 			.withMessageContaining("submarine_outbox");
+	}
+
+	@EnableTransactionManagement
+	@Import(Scopes.class)
+	static class TwoDatabases {
+
+		@Bean
+		JdbcTransactionManager first(Environment environment) {
+			return new JdbcTransactionManager(new DriverManagerDataSource(environment.getRequiredProperty("url")));
+		}
+
+		@Bean
+		JdbcTransactionManager second(Environment environment) {
+			return new JdbcTransactionManager(
+					new DriverManagerDataSource(environment.getRequiredProperty("url").replace("mem:", "mem:second")));
+		}
+
+	}
+
+	static class Scopes {
+
+		@Transactional("first")
+		public void first(Runnable work) {
+			work.run();
+		}
+
+		@Transactional("second")
+		public void second(Runnable work) {
+			work.run();
+		}
+
 	}
 
 }

@@ -2,6 +2,7 @@ package io.submarine.cluster.internal.support.caller;
 
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Objects;
 import java.util.Optional;
 
 import io.submarine.cluster.internal.support.caller.Frame.Outcome;
@@ -54,6 +55,10 @@ public final class SpringTransactions {
 		Tracked innermost = stack.isEmpty() ? null : stack.getLast();
 		boolean active = isActive();
 		if (innermost != null) {
+			Tracked rejoined = (stack.size() > 1) ? rejoined(stack, innermost) : null;
+			if (rejoined != null) {
+				return rejoined.frame;
+			}
 			if (innermost.finished) {
 				if (innermost.resource == null || innermost.isBound()) {
 					return null;
@@ -64,6 +69,23 @@ public final class SpringTransactions {
 			}
 		}
 		return active ? registered().frame : null;
+	}
+
+	/**
+	 * Returns the transaction of another manager that a {@code @Transactional} method has
+	 * joined since the innermost transaction began.
+	 */
+	private static @Nullable Tracked rejoined(List<Tracked> stack, Tracked innermost) {
+		Object manager = TransactionalMethod.currentManager();
+		if (manager == null || manager.equals(innermost.frame.manager())
+				|| Objects.equals(TransactionalMethod.current(), innermost.enclosingMethod)) {
+			return null;
+		}
+		return stack.reversed()
+			.stream()
+			.filter((each) -> manager.equals(each.frame.manager()) && !each.finished && each.isBound())
+			.findFirst()
+			.orElse(null);
 	}
 
 	static @Nullable Frame frameOrScope() {
@@ -144,6 +166,9 @@ public final class SpringTransactions {
 
 		/** Whether Spring calls this synchronization. Otherwise, the listener does. */
 		final boolean registered;
+
+		/** The call of a {@code @Transactional} method in which the transaction began. */
+		final @Nullable Object enclosingMethod = TransactionalMethod.current();
 
 		boolean suspended;
 

@@ -1,0 +1,228 @@
+package io.submarine.cluster.internal.task;
+
+import java.time.Duration;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Objects;
+import java.util.Set;
+import java.util.concurrent.ExecutionException;
+
+import io.submarine.cluster.NotAppliedException;
+import io.submarine.cluster.NotAppliedException.Reason;
+import io.submarine.cluster.ReadFailedException;
+import io.submarine.cluster.internal.client.ReplyReader;
+import io.submarine.cluster.internal.client.observation.ObservedClient;
+import io.submarine.cluster.internal.outbox.Outboxes;
+import io.submarine.cluster.internal.outbox.TransactionRows;
+import io.submarine.cluster.internal.protocol.Command;
+import io.submarine.cluster.internal.protocol.Query;
+import io.submarine.cluster.internal.protocol.TaskEdit;
+import io.submarine.cluster.internal.protocol.TaskKey;
+import io.submarine.cluster.internal.protocol.TaskKeys;
+import io.submarine.cluster.internal.protocol.TaskQuery;
+import io.submarine.cluster.internal.support.caller.CurrentTransaction;
+import io.submarine.cluster.internal.support.caller.Frame;
+import io.submarine.cluster.internal.support.caller.ReactiveTransactions;
+
+/**
+ * Decides how the edit of a task reaches the cluster: directly, through the outbox, or at
+ * the commit of a read-only transaction. Thread-safe.
+ */
+final class TaskWriter {
+
+	private final TaskEngine engine;
+
+	private final TaskCalls calls;
+
+	private final ObservedClient observed;
+
+	private final Outboxes outboxes;
+
+	private volatile boolean supported;
+
+	TaskWriter(TaskEngine engine, ObservedClient observed, Outboxes outboxes) {
+		this.engine = engine;
+		this.calls = engine.calls;
+		this.observed = observed;
+		this.outboxes = outboxes;
+		outboxes.onTasksStored(engine::stored);
+	}
+
+	/**
+	 * Applies an edit as part of the caller's transaction, if there is one.
+	 * @param named whether the caller has chosen the ID, so that rows may exist for it
+	 */
+	void store(TaskEdit edit, boolean named) {
+		Frame transaction = CurrentTransaction.frame();
+		TransactionRows rows = this.outboxes.current();
+		if (rows != null) {
+			addRow(rows, edit);
+		}
+		else if (transaction != null && transaction.isReadOnly()) {
+			sendAtCommit(transaction, edit, named);
+		}
+		else if (transaction != null) {
+			throw notStored(Reason.INVALID_REQUEST, edit, "it cannot be part of the current transaction, which has no "
+					+ "outbox. The outbox needs the table submarine_outbox, and a JDBC or JPA transaction manager that "
+					+ "is a bean. With a routing DataSource, only the default target has an outbox. Without one, make "
+					+ "the call in a @TransactionalEventListener method.");
+		}
+		else if (ReactiveTransactions.mayIncludeCaller()) {
+			throw notStored(Reason.INVALID_REQUEST, edit, ReactiveTransactions.REFUSAL);
+		}
+		else {
+			send(edit, named);
+		}
+	}
+
+	/**
+	 * Applies an edit directly, unless the caller's transaction has changed the same
+	 * task. A direct call would not find that task.
+	 */
+	void control(TaskEdit edit) {
+		Frame transaction = CurrentTransaction.frame();
+		TransactionRows rows = this.outboxes.current();
+		boolean changed = (rows != null) ? rows.hasChanged(edit.getKey()) : transaction != null
+				&& transaction.joined(this) instanceof Postponed postponed && postponed.tasks().contains(edit.getKey());
+		if (changed) {
+			store(edit, true);
+		}
+		else {
+			send(edit, true);
+		}
+	}
+
+	private void addRow(TransactionRows rows, TaskEdit edit) {
+		this.calls.client().startIfNew();
+		// Only a quota that was last seen full makes the caller wait for the cluster.
+		if (rows.sawFullQuota() && TaskKeys.stores(edit) && isQuotaFull()) {
+			throw notStored(Reason.STORE_FULL, edit, "the tasks have reached their limit of memory "
+					+ "(submarine.cluster.tasks.max-size). Wait for the workers, or cancel failed tasks.");
+		}
+		this.observed.store(edit.toBuilder().setCommitted(true).build(), rows::addTask);
+	}
+
+	private boolean isQuotaFull() {
+		return this.calls.await("read the quota of tasks",
+				() -> this.calls.query("read the quota of tasks", TaskQuery.newBuilder(), Query.Consistency.LOCAL)
+					.handle((reply, failure) -> failure != null || reply.getBytes() > reply.getMaxBytes()));
+	}
+
+	/**
+	 * A read-only transaction cannot store a row, but has nothing to lose either. The
+	 * edit is therefore the last step before its commit, and a failure reaches the
+	 * caller.
+	 */
+	private void sendAtCommit(Frame transaction, TaskEdit edit, boolean named) {
+		if (!transaction.add(new AtCommit(this, edit, named), edit.getData().size())) {
+			throw notStored(Reason.LIMIT_EXCEEDED, edit, Frame.FULL);
+		}
+		transaction.join(this, () -> new Postponed(new HashSet<>())).tasks().add(edit.getKey());
+	}
+
+	private static NotAppliedException notStored(Reason reason, TaskEdit edit, String cause) {
+		return new NotAppliedException(reason,
+				"The change of %s was not stored, because %s".formatted(TaskKeys.describe(edit.getKey()), cause), null);
+	}
+
+	/** Applies an edit regardless of any transaction. */
+	void send(TaskEdit edit, boolean named) {
+		awaitSupport();
+		if (named || !edit.getGroup().isEmpty()) {
+			awaitRows(edit);
+		}
+		String what = "The change of " + TaskKeys.describe(edit.getKey());
+		Command command = Command.newBuilder().setTaskEdit(edit).build();
+		ReplyReader.ofWrite(what, this.observed.write(what, command, this.calls.timeout()), (reply) -> reply).await();
+		if (edit.getDelayMillis() == 0) {
+			this.engine.stored(edit.getKey());
+		}
+	}
+
+	/** Waits until the cluster has applied the committed rows of a task and its group. */
+	void awaitRows(TaskEdit edit) {
+		this.calls.client().startIfNew();
+		try {
+			this.calls.client().precedence().afterTasks(List.of(edit)).get();
+		}
+		catch (ExecutionException ex) {
+			Throwable cause = Objects.requireNonNull(ex.getCause());
+			throw noEffect((cause instanceof NotAppliedException refused) ? refused.reason() : Reason.NO_QUORUM, edit,
+					String.valueOf(cause.getMessage()), cause);
+		}
+		catch (InterruptedException ex) {
+			Thread.currentThread().interrupt();
+			throw noEffect(Reason.NO_QUORUM, edit, "The thread was interrupted.", ex);
+		}
+	}
+
+	private static NotAppliedException noEffect(Reason reason, TaskEdit edit, String why, Throwable cause) {
+		return new NotAppliedException(reason,
+				"The call for %s had no effect. %s".formatted(TaskKeys.describe(edit.getKey()), why), cause);
+	}
+
+	/** Waits briefly until the cluster has applied the committed rows of a type. */
+	void awaitRows(String type) {
+		this.calls.client().startIfNew();
+		this.outboxes.awaitSweep(type);
+	}
+
+	/**
+	 * Waits briefly for the format level, which a cluster raises shortly after its last
+	 * server was upgraded.
+	 */
+	private void awaitSupport() {
+		this.calls.client().startIfNew();
+		this.calls.client().startupWait().await(false);
+		long deadline = this.calls.nanoTime() + this.calls.timeout().toNanos();
+		try {
+			while (!this.supported) {
+				if (this.calls.await("read the format level", this.calls::isSupported)) {
+					this.supported = true;
+				}
+				else if (this.calls.nanoTime() - deadline > 0) {
+					throw new NotAppliedException(Reason.INVALID_REQUEST,
+							"The task was not changed because " + TaskCalls.NOT_UPGRADED + ".", null);
+				}
+				else {
+					this.calls.client().scheduler().park(Duration.ofMillis(100));
+				}
+			}
+		}
+		catch (ReadFailedException ex) {
+			throw new NotAppliedException(Reason.NO_QUORUM, "The task was not changed. Cause: " + ex.getMessage(), ex);
+		}
+	}
+
+	private record AtCommit(TaskWriter writer, TaskEdit edit, boolean named) implements Frame.Action {
+
+		@Override
+		public void beforeCommit() {
+			this.writer.send(this.edit, this.named);
+		}
+
+		@Override
+		public void committed() {
+		}
+
+		@Override
+		public void outcomeUnknown() {
+		}
+
+	}
+
+	/** The tasks whose edits wait for the commit of a read-only transaction. */
+	private record Postponed(Set<TaskKey> tasks) implements Frame.Participant {
+
+		@Override
+		public Frame.Phase phase() {
+			return Frame.Phase.SEND;
+		}
+
+		@Override
+		public void completed(Frame.Outcome outcome) {
+		}
+
+	}
+
+}
