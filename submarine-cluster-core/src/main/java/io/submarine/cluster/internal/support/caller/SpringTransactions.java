@@ -8,12 +8,14 @@ import java.util.Optional;
 import io.submarine.cluster.internal.support.caller.Frame.Outcome;
 import org.jspecify.annotations.Nullable;
 
+import org.springframework.aop.framework.AopProxyUtils;
 import org.springframework.core.PriorityOrdered;
 import org.springframework.transaction.ConfigurableTransactionManager;
 import org.springframework.transaction.PlatformTransactionManager;
 import org.springframework.transaction.TransactionExecution;
 import org.springframework.transaction.TransactionExecutionListener;
 import org.springframework.transaction.TransactionStatus;
+import org.springframework.transaction.interceptor.TransactionAspectSupport;
 import org.springframework.transaction.support.ResourceTransactionManager;
 import org.springframework.transaction.support.TransactionSynchronization;
 import org.springframework.transaction.support.TransactionSynchronizationManager;
@@ -359,6 +361,34 @@ public final class SpringTransactions {
 					tracked.markedLate = tracked.committable && transaction.isRollbackOnly();
 				}
 			}
+		}
+
+	}
+
+	/**
+	 * Tells which {@code @Transactional} method the thread is in, which Spring reveals
+	 * only to subclasses. No listener learns of a method that joins a transaction.
+	 */
+	private static final class TransactionalMethod extends TransactionAspectSupport {
+
+		private TransactionalMethod() {
+		}
+
+		/** Returns an object that identifies the innermost call, if there is one. */
+		static @Nullable Object current() {
+			return currentTransactionInfo();
+		}
+
+		/** Returns the unproxied transaction manager of the innermost call. */
+		static @Nullable Object currentManager() {
+			TransactionInfo call = currentTransactionInfo();
+			Object manager = (call != null && call.hasTransaction()) ? call.getTransactionManager() : null;
+			return (manager != null) ? unproxied(manager) : null;
+		}
+
+		private static Object unproxied(Object manager) {
+			Object target = AopProxyUtils.getSingletonTarget(manager);
+			return (target != null) ? unproxied(target) : manager;
 		}
 
 	}
