@@ -17,8 +17,6 @@ final class RelaySteps {
 
 	private static final long SWEEP_NANOS = Duration.ofSeconds(5).toNanos();
 
-	private static final long REFILL_NANOS = Duration.ofSeconds(1).toNanos();
-
 	/**
 	 * The interval of passes under a steady stream of tasks. Each pass costs writes of
 	 * the relay and the worker, whose flushes delay the application's commits.
@@ -78,10 +76,6 @@ final class RelaySteps {
 				var _ = this.sweeps.request(kind).whenComplete(Callbacks.completing(done));
 			});
 			this.sweeps.sendPage();
-			if (this.sweeps.refilled) {
-				this.sweeps.refilled = false;
-				this.sweepAt = this.context.nanoTime() + Math.min(REFILL_NANOS, this.sweepAt - this.context.nanoTime());
-			}
 			// Otherwise, the deletion runs while the next command is in flight.
 			if (this.requests.isEmpty() && this.sweeps.nanosUntilPage() > 0) {
 				this.sender.deleteIfDue();
@@ -107,7 +101,7 @@ final class RelaySteps {
 
 	/** Returns whether everything that was requested has been sent. */
 	boolean isDone() {
-		return this.requests.isEmpty() && this.sweeps.nanosUntilPage() == Long.MAX_VALUE;
+		return this.requests.isEmpty() && this.sweeps.areDone();
 	}
 
 	/** Returns the time until the next step has work, if ever. */

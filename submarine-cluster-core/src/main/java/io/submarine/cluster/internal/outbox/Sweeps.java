@@ -25,6 +25,8 @@ final class Sweeps {
 
 	private static final long MAX_PAUSE_NANOS = Duration.ofSeconds(1).toNanos();
 
+	private static final long REFILL_NANOS = Duration.ofSeconds(1).toNanos();
+
 	private final SequencedMap<String, Sweep> running = new LinkedHashMap<>();
 
 	private final Outbox.Context context;
@@ -42,9 +44,6 @@ final class Sweeps {
 	/** Whether the table has tasks without keys, which must precede all other tasks. */
 	boolean oldTasks;
 
-	/** Whether a sweep has sent tasks before the quota has ended it. */
-	boolean refilled;
-
 	Sweeps(Outbox.Context context, Rows table, RowKeys keys, Sender sender, Requests requests) {
 		this.context = context;
 		this.table = table;
@@ -60,6 +59,10 @@ final class Sweeps {
 	 */
 	CompletableFuture<Boolean> request(String kind) {
 		Sweep sweep = this.running.computeIfAbsent(kind, this::newSweep);
+		if (sweep.parked) {
+			sweep.parked = false;
+			sweep.dueAt = this.context.nanoTime();
+		}
 		if (sweep.last == 0) {
 			return sweep.done;
 		}
@@ -91,7 +94,15 @@ final class Sweeps {
 	}
 
 	private long nanosUntilDue(Sweep sweep) {
-		return (this.oldTasks && RowKeys.isType(sweep.kind)) ? Long.MAX_VALUE : sweep.dueAt - this.context.nanoTime();
+		return (sweep.parked || (this.oldTasks && RowKeys.isType(sweep.kind))) ? Long.MAX_VALUE
+				: sweep.dueAt - this.context.nanoTime();
+	}
+
+	/** Returns whether every sweep has ended or waits for the quota. */
+	boolean areDone() {
+		return this.running.values()
+			.stream()
+			.allMatch((sweep) -> sweep.done.isDone() || nanosUntilDue(sweep) == Long.MAX_VALUE);
 	}
 
 	void sendPage() throws SQLException {
@@ -117,11 +128,27 @@ final class Sweeps {
 		Sender.Result result = this.sender.send(page, true);
 		sweep.settled |= result.settled > 0;
 		if (!result.waiting.isEmpty()) {
-			this.refilled |= sweep.settled;
-			end(sweep).completeExceptionally(Sender.quotaFull());
+			awaitRoom(sweep);
 		}
 		else if (!result.stale) {
 			advance(sweep, page, limit, result.settled == 0);
+		}
+	}
+
+	/**
+	 * Keeps the cursor, because a new sweep would read all deleted rows again while the
+	 * database has a long transaction. Without progress, only a request tries again.
+	 */
+	private void awaitRoom(Sweep sweep) {
+		sweep.parked = !sweep.settled;
+		sweep.settled = false;
+		sweep.crowded = false;
+		sweep.dueAt = this.context.nanoTime() + REFILL_NANOS;
+		Sweep next = sweep.next;
+		sweep.next = null;
+		sweep.done.completeExceptionally(Sender.quotaFull());
+		if (next != null) {
+			next.done.completeExceptionally(Sender.quotaFull());
 		}
 	}
 
@@ -185,7 +212,10 @@ final class Sweeps {
 
 		long dueAt;
 
+		/** Whether the sweep has sent rows since the quota last refused one. */
 		boolean settled;
+
+		boolean parked;
 
 		/** Whether passes leave this kind to the sweep. */
 		boolean crowded;

@@ -62,6 +62,7 @@ class RelayStepsTests {
 	private void resetCounters() {
 		this.world.commands.clear();
 		this.world.table.queries = 0;
+		this.world.table.scans = 0;
 		this.world.table.rowsRead = 0;
 		this.world.table.deletions = 0;
 	}
@@ -319,7 +320,7 @@ class RelayStepsTests {
 		var _ = queue(commit(Action.PUT, "new", "group"));
 		this.world.run(this.relay, true, Duration.ofSeconds(5));
 		assertThat(sentRows()).containsExactly(this.world.table.rows.firstEntry().getValue().id());
-		assertThat(this.world.table.rowsRead).isEqualTo(2);
+		assertThat(this.world.table.rowsRead).isOne();
 	}
 
 	@Test
@@ -349,13 +350,14 @@ class RelayStepsTests {
 	}
 
 	@Test
-	void backlogFollowsTheWorkersEverySecond() throws SQLException {
+	void backlogFollowsTheWorkersEverySecondWithoutReadingDeletedRows() throws SQLException {
 		fillQuota();
 		while (!this.world.table.rows.isEmpty() && this.world.time.elapsed().toSeconds() < 60) {
 			this.world.finishTasks("mail");
 			this.world.run(this.relay, true, SECOND);
 		}
 		assertThat(this.world.table.rows).isEmpty();
+		assertThat(this.world.table.scans).isLessThanOrEqualTo(1);
 	}
 
 	@Test

@@ -35,6 +35,9 @@ final class SimulatedTable implements Rows {
 
 	int rowsRead;
 
+	/** The sweeps that have read a kind from its start, including any deleted rows. */
+	int scans;
+
 	int queries;
 
 	int deletions;
@@ -73,6 +76,7 @@ final class SimulatedTable implements Rows {
 
 	@Override
 	public List<Row> ofKind(String kind, long after, long last, int limit) throws SQLException {
+		this.scans += (after == 0) ? 1 : 0;
 		return query(() -> between(after, last).filter((row) -> row.kind().equals(kind)).limit(limit).toList());
 	}
 
