@@ -284,7 +284,7 @@ class SpringBootVersionTests {
 	}
 
 	@EnableScheduling
-	@SpringBootApplication
+	@SpringBootApplication(excludeName = "org.springframework.boot.jdbc.autoconfigure.DataSourceAutoConfiguration")
 	static class Application {
 
 		final List<String> heard = new CopyOnWriteArrayList<>();
