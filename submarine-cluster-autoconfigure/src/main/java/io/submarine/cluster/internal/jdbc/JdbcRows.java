@@ -41,8 +41,10 @@ public class JdbcRows implements Rows {
 				return query(statements, sql, sql.withKeys, toArray(tasks), after, last, limit, toArray(groups), after,
 						last, limit);
 			}
-			return statements.withStatement(
-					(statement) -> read(statement.executeQuery(sql.withKeys(tasks, groups, after, last, limit))));
+			return statements.withStatement((statement) -> {
+				statement.execute(sql.withKeys(tasks, groups, after, last, limit));
+				return durableRows(statement, sql);
+			});
 		});
 	}
 
@@ -97,8 +99,22 @@ public class JdbcRows implements Rows {
 				// The first result belongs to the planner's settings.
 				statement.getMoreResults();
 			}
-			return read(statement.getResultSet());
+			return durableRows(statement, sql);
 		}, parameters);
+	}
+
+	private static List<Row> durableRows(Statement query, OutboxSql sql) throws SQLException {
+		List<Row> rows = read(query.getResultSet());
+		if (rows.removeIf((row) -> row.kind().isEmpty()) && !rows.isEmpty()) {
+			// Only the query's own connection proves that no crash has happened since.
+			try (Statement write = query.getConnection().createStatement()) {
+				write.setQueryTimeout(OutboxDatabase.TIMEOUT_SECONDS);
+				for (String each : sql.flush()) {
+					write.executeUpdate(each);
+				}
+			}
+		}
+		return rows;
 	}
 
 	private static List<Row> read(ResultSet result) throws SQLException {

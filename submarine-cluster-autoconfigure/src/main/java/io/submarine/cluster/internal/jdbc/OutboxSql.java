@@ -15,6 +15,7 @@ import io.submarine.cluster.internal.outbox.Rows;
  * moment later. Each statement therefore leaves the planner only one index.
  * <p>
  * All queries return the columns of a row. On a replica, they also return a row of nulls.
+ * If the rows may not be durable yet, they also return a row with an empty kind.
  */
 final class OutboxSql {
 
@@ -29,6 +30,10 @@ final class OutboxSql {
 			set_config('enable_seqscan', 'off', true), set_config('enable_bitmapscan', 'off', true),
 			set_config('enable_sort', 'off', true), set_config('jit', 'off', true),
 			set_config('max_parallel_workers_per_gather', '0', true)""";
+
+	/** Without a binary log, InnoDB shows a commit before it has flushed it. */
+	private static final String NO_BINARY_LOG = " UNION ALL SELECT NULL, NULL, '', NULL, NULL, NULL FROM DUAL "
+			+ "WHERE NOT (@@log_bin AND @@sql_log_bin)";
 
 	private static final String COLUMNS = "id, seq, kind, task, task_group, ";
 
@@ -104,7 +109,16 @@ final class OutboxSql {
 		if (this.schema.isPostgres()) {
 			return "SELECT " + POSTGRES_PLAN + "; " + rows + marker + "WHERE " + this.replica;
 		}
-		return this.schema.isMySql() ? rows + marker + "FROM DUAL WHERE " + this.replica : rows;
+		return this.schema.isMySql() ? rows + marker + "FROM DUAL WHERE " + this.replica + NO_BINARY_LOG : rows;
+	}
+
+	/**
+	 * Returns statements that leave the table unchanged, but make InnoDB flush all
+	 * earlier commits. The next call removes a row that a crash has left behind.
+	 */
+	List<String> flush() {
+		return List.of("REPLACE INTO %s (id, name, kind, content) VALUES (0, '', '', '')".formatted(this.table),
+				"DELETE FROM %s WHERE id = 0".formatted(this.table));
 	}
 
 	/** Sorts the IDs, so that the deletions of two instances cannot deadlock. */

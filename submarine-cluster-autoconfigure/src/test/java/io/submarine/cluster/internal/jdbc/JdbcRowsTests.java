@@ -36,6 +36,8 @@ import io.submarine.cluster.internal.jdbc.OutboxDatabase.Setup;
 import io.submarine.cluster.internal.outbox.OutboxTable;
 import io.submarine.cluster.internal.outbox.Row;
 import io.submarine.cluster.internal.outbox.Rows;
+import io.submarine.cluster.testing.MySqlServer;
+import io.submarine.cluster.testing.MySqlServer.Product;
 import io.submarine.cluster.testing.PgBouncer;
 import io.submarine.cluster.testing.PostgresServer;
 import io.submarine.cluster.testing.TcpProxy;
@@ -358,6 +360,31 @@ class JdbcRowsTests {
 				Row later = shop.commit(row(2, "EVENT", 0, 1));
 				assertThat(shop.rows.ofKind("EVENT", 0, ALL, 10)).containsExactly(row, later);
 			}
+		}
+	}
+
+	@Test
+	void rowsThatWereReadWithoutABinaryLogSurviveACrash() throws Exception {
+		assumeTrue(isMySql(), "Only InnoDB shows a commit before it has flushed it");
+		try (MySqlServer lone = MySqlServer.withoutBinaryLog(is("mysql") ? Product.MYSQL : Product.MARIADB)) {
+			String location = lone.createDatabase() + "&allowPublicKeyRetrieval=true";
+			JdbcTemplate direct = new JdbcTemplate(new DriverManagerDataSource(location));
+			Table shop = open("shop", pool(location), true);
+			Table other = open("shop", pool(location), true);
+			// These settings prolong the moment between a commit and its flush.
+			direct.execute("SET GLOBAL innodb_flush_log_at_timeout = 2700, GLOBAL innodb_flush_log_at_trx_commit = 0");
+			shop.commit(row(1, "EVENT", 0, 1));
+			assertThat(other.rows.last("NONE")).isZero();
+			Row row = shop.commit(row(2, "EVENT", 0, 2));
+			direct.execute("SET GLOBAL innodb_flush_log_at_trx_commit = 1");
+			for (int i = 0; i < 20; i++) {
+				assertThat(together(() -> shop.rows.withKeys(Set.of(), Set.of(2L), 0, ALL, 10).equals(List.of(row)),
+						() -> other.rows.last("EVENT") == row.seq()))
+					.containsOnly(true);
+			}
+			lone.crash();
+			lone.restart();
+			assertThat(direct.queryForList("SELECT id FROM submarine_outbox", Long.class)).containsOnly(1L, 2L);
 		}
 	}
 

@@ -11,10 +11,11 @@ import org.jspecify.annotations.Nullable;
  * The rows of one outbox, as its relay sees them. Only one thread at a time calls these
  * methods.
  * <p>
- * Each query sees all rows that were committed before it, and no uncommitted rows. No
- * method waits for an open transaction, or takes longer because of rows that it does not
- * return. If the table does not exist, there are no rows. A failed statement is never
- * repeated, because the relay must learn that the database may have failed over.
+ * Each query sees all rows that were committed before it, and no rows that a rollback or
+ * a crash can still remove. No method waits for an open transaction, or takes longer
+ * because of rows that it does not return. If the table does not exist, there are no
+ * rows. A failed statement is never retried, because the relay must learn that the
+ * database may have failed over.
  */
 public interface Rows {
 
