@@ -371,7 +371,8 @@ class JdbcRowsTests {
 			JdbcTemplate direct = new JdbcTemplate(new DriverManagerDataSource(location));
 			Table shop = open("shop", pool(location), true);
 			Table other = open("shop", pool(location), true);
-			// These settings prolong the moment between a commit and its flush.
+			// These settings prolong the moment between a commit and its flush. Only
+			// MariaDB then loses the commit if just its process crashes.
 			direct.execute("SET GLOBAL innodb_flush_log_at_timeout = 2700, GLOBAL innodb_flush_log_at_trx_commit = 0");
 			shop.commit(row(1, "EVENT", 0, 1));
 			assertThat(other.rows.last("NONE")).isZero();
