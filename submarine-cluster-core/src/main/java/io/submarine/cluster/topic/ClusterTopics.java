@@ -29,7 +29,7 @@ public interface ClusterTopics {
 	 * <p>
 	 * Inside a Spring-managed database transaction, the message is serialized
 	 * immediately, published after the commit, and discarded after a rollback. In the
-	 * callbacks after a commit or rollback, the message is published at once.
+	 * callbacks after a commit or rollback, the message is published immediately.
 	 * <p>
 	 * On a non-blocking thread of Reactor, the message waits until all reactive
 	 * transactions that are open have ended, at most for

@@ -463,7 +463,7 @@ public final class OutboxDatabase {
 		};
 	}
 
-	/** Closes the connection. A later call opens another one. */
+	/** Closes the connection. A later call reconnects. */
 	void close() {
 		FutureTask<?> running = this.search.get();
 		if (running != null) {

@@ -414,7 +414,7 @@ final class HeldLock implements SettlingLock {
 		/** Called on the thread that closes a lock. */
 		void closing(HeldLock lock);
 
-		/** Returns whether the application has shut down for good. */
+		/** Returns whether the application has shut down permanently. */
 		boolean isClosed();
 
 	}

@@ -44,7 +44,7 @@ public final class ThreadLocks {
 	public static Set<ClusterLock> all() {
 		Set<ClusterLock> locks = new LinkedHashSet<>(CallScope.attached(ClusterLock.class));
 		// The thread of a test can outlive many applications. A lock that one of them has
-		// left open must not roll back the transactions of the others.
+		// left open must not roll back the transactions of other requests.
 		locks.removeIf((lock) -> lock instanceof HeldLock held && held.hasOutlivedItsApplication());
 		ClusterLock.current().ifPresent(locks::add);
 		return locks;

@@ -53,7 +53,7 @@ public final class Outbox {
 
 	private volatile boolean started;
 
-	/** Is set by a stop, and completes when the remaining work has ended. */
+	/** Is set by the shutdown, and completes when the remaining work is done. */
 	private volatile @Nullable CompletableFuture<Boolean> stopped;
 
 	private volatile @Nullable Exception lastFailure;
@@ -81,7 +81,7 @@ public final class Outbox {
 
 	/**
 	 * Sends the waiting rows for up to five seconds, and closes the table. Rows that
-	 * remain are relayed by another instance, or after the next start.
+	 * remain are relayed by another instance, or after the next startup.
 	 */
 	public void stop() {
 		CompletableFuture<Boolean> finished = new CompletableFuture<>();
@@ -183,7 +183,7 @@ public final class Outbox {
 		}
 	}
 
-	/** Retries at once after a first failure, which is usually a stale connection. */
+	/** Retries immediately after a first failure, which is usually a stale connection. */
 	private long failed(Exception failure) {
 		this.lastFailure = failure;
 		if (this.failures++ == 0) {
@@ -195,7 +195,7 @@ public final class Outbox {
 			return Long.MAX_VALUE;
 		}
 		this.warnings.warn(("Failed to relay the committed events, cache evictions or tasks of the outbox '%s'. They "
-				+ "are kept, and the relay tries again. Cause: %s")
+				+ "are kept, and the relay retries. Cause: %s")
 			.formatted(this.name, failure));
 		return TimeUnit.MILLISECONDS.toNanos(Math.min(MAX_RETRY_MILLIS, 100L * this.failures));
 	}

@@ -90,7 +90,7 @@ final class Pass {
 			if (covered) {
 				return List.copyOf(found.values());
 			}
-			// New rows must not keep a barrier from finishing.
+			// New rows must not prevent a barrier from finishing.
 			this.last = found.lastKey();
 		}
 	}

@@ -15,7 +15,7 @@ import com.google.errorprone.annotations.concurrent.GuardedBy;
  */
 final class Requests {
 
-	/** A sweep needs no memory for its rows, and is as fast for so many. */
+	/** A sweep does not keep its rows in memory, and is as fast for this many. */
 	private static final int MAX_COMMITS = 2_000;
 
 	@GuardedBy("this")

@@ -16,7 +16,7 @@ import org.jspecify.annotations.Nullable;
  */
 public record Row(long id, long seq, String kind, long task, long group, @Nullable ByteString content) {
 
-	/** Returns a new row with the kind and the keys of this one. */
+	/** Returns a new row with the same kind and keys. */
 	Row withContent(long newSeq, ByteString newContent) {
 		return new Row(RowKeys.newId(), newSeq, this.kind, this.task, this.group, newContent);
 	}

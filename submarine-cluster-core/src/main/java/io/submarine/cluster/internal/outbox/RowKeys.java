@@ -68,7 +68,7 @@ final class RowKeys {
 		return new Row(0, 0, EVENT, 0, this.events, null);
 	}
 
-	/** Evictions have no order, so each has a key of its own. */
+	/** Evictions have no order, so each has a separate key. */
 	Row eviction() {
 		return new Row(0, 0, EVICTION, newId(), 0, null);
 	}

@@ -58,7 +58,7 @@ public interface Rows {
 	 */
 	boolean delete(List<Long> ids) throws SQLException;
 
-	/** Closes the connection. A later call opens another one. */
+	/** Closes the connection. A later call reconnects. */
 	default void close() {
 	}
 

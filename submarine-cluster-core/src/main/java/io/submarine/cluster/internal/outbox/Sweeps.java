@@ -137,7 +137,7 @@ final class Sweeps {
 
 	/**
 	 * Keeps the cursor, because a new sweep would read all deleted rows again while the
-	 * database has a long transaction. Without progress, only a request tries again.
+	 * database has a long transaction. Without progress, only a request retries.
 	 */
 	private void awaitRoom(Sweep sweep) {
 		sweep.parked = !sweep.settled;

@@ -20,13 +20,13 @@ import io.submarine.cluster.testing.TcpProxy.Latency;
 /**
  * A PostgreSQL server with the delays of a network and of a network disk. On loopback and
  * a local disk, round trips and commits cost so little that a benchmark would mostly
- * compare Java code. Each system gets a database of its own, with the same delays.
+ * compare Java code. Each system gets a separate database, with the same delays.
  */
 final class DistantPostgres implements AutoCloseable {
 
 	private static final int PROBES = 200;
 
-	/** Keeps a busy machine from correcting the delay away. */
+	/** Prevents the correction on a busy machine from removing the delay. */
 	private static final long MAX_CORRECTION_NANOS = 300_000;
 
 	private final SlowFlushes flushes = new SlowFlushes();
@@ -155,7 +155,7 @@ final class DistantPostgres implements AutoCloseable {
 		}
 	}
 
-	/** The database of one system, behind a proxy of its own. */
+	/** The database of one system, behind a separate proxy. */
 	final class Link {
 
 		private final TcpProxy proxy;

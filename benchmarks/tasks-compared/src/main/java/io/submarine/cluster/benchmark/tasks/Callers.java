@@ -43,7 +43,7 @@ final class Callers {
 		});
 	}
 
-	/** Returns at once, so that the other instances can begin at the same time. */
+	/** Returns immediately, so that the other instances can start together. */
 	void begin(Message request) {
 		AtomicInteger ids = new AtomicInteger(Math.toIntExact(request.number("first")));
 		int step = Math.toIntExact(request.number("step"));

@@ -90,7 +90,7 @@ final class PendingCorrections implements Frame.Participant {
 			if (callbacksFollow && this.corrections.get(i).repeated()) {
 				add(this.frame, new Correction((ignored) -> task.accept(committed), false));
 			}
-			// One failing cache must not leave stale values in the others.
+			// One failing cache must not leave stale values in other caches.
 			Callbacks.logged(() -> task.accept(committed)).run();
 		}
 	}

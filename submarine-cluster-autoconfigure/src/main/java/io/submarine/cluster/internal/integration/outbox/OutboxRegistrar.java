@@ -145,7 +145,9 @@ final class OutboxRegistrar implements BeanFactoryInitializer<ListableBeanFactor
 		this.outboxes.values().forEach((each) -> each.outbox().stop());
 	}
 
-	/** A transaction after the stop, or in a failed startup, also opens a connection. */
+	/**
+	 * A transaction after the shutdown, or in a failed startup, also opens a connection.
+	 */
 	@Override
 	public void destroy() {
 		stop();
