@@ -42,10 +42,12 @@ public final class MySqlServer implements DatabaseServer {
 
 	private MySqlServer(Product product, String variables, String options) {
 		this.product = product;
+		// A starting server deletes all temporary tables in its tmpdir, so servers must
+		// not share that directory.
 		this.script = new ServerScript(
 				"""
 						server='%s'
-						set -- --no-defaults --user="$(id -un)" --datadir="$PWD/data" --innodb-flush-log-at-trx-commit=2
+						set -- --no-defaults --user="$(id -un)" --datadir="$PWD/data" --tmpdir="$PWD" --innodb-flush-log-at-trx-commit=2
 						[ -d data ] || %s
 						cat > init.sql << END
 						CREATE USER IF NOT EXISTS test IDENTIFIED BY '%s';
