@@ -241,7 +241,9 @@ class SnapshotTests {
 	void gracefulShutdownWritesASnapshotInsteadOfLeavingManyCommandsToReplay() {
 		this.cluster = new TestCluster(this.root, 1).start();
 		JRaftClusterServer server = this.cluster.leader();
-		fill(server, 1000, 10);
+		// The server counts commands only after it has replied, so the threshold of 1,000
+		// must be reached before the last reply.
+		fill(server, 2000, 10);
 		assertThat(snapshots(data(server))).isZero();
 		server.stop();
 		assertThat(snapshots(data(server))).isOne();
