@@ -157,8 +157,8 @@ final class HandlerFactory {
 		Optional.ofNullable(checked.rate("ratePerGroup", values.ratePerGroup())).ifPresent(policy::setGroupRate);
 		TaskTemplate tasks = this.services.tasks();
 		return new Handler(Registration.newBuilder().setKey(TaskKeys.of(type, "")).setPolicy(policy).build(),
-				concurrency(checked, values), checked.timeout(values.timeout()), (run) -> this.threads.start(run,
-						() -> this.threads.decorate(() -> tasks.run(run, () -> method.invoke(run))).run()));
+				concurrency(checked, values), checked.timeout(values.timeout()), this.threads
+					.dispatcher((run) -> this.threads.decorate(() -> tasks.run(run, () -> method.invoke(run))).run()));
 	}
 
 }

@@ -90,8 +90,7 @@ final class JobFactory {
 					job.schedule().getCron());
 		}
 		return new Handler(registration, registered ? settings.maxConcurrentRuns() : MAX_ANNOTATED_RUNS, job.timeout(),
-				(run) -> this.threads.start(run,
-						() -> dispatch(run, work, registered ? registeredWait() : ANNOTATED_WAIT)));
+				this.threads.dispatcher((run) -> dispatch(run, work, registered ? registeredWait() : ANNOTATED_WAIT)));
 	}
 
 	/** Spares a backlog of jobs the wait for a scheduler whose threads are all busy. */

@@ -1,7 +1,11 @@
 package io.submarine.cluster.internal.integration.scheduling;
 
+import java.util.concurrent.Executor;
 import java.util.concurrent.ThreadFactory;
+import java.util.function.Consumer;
 import java.util.function.Supplier;
+
+import org.jspecify.annotations.Nullable;
 
 import io.submarine.cluster.internal.support.concurrent.IsolatedThreads;
 import io.submarine.cluster.internal.task.Run;
@@ -22,29 +26,37 @@ final class RunThreads {
 
 	private final ThreadFactory threads;
 
+	/** Is null if all threads are virtual, or if there may be only one carrier thread. */
+	private final @Nullable BriefRuns brief;
+
 	private final Supplier<TaskDecorator> decorator;
 
 	RunThreads(ConfigurableApplicationContext context, ObjectProvider<TaskDecorator> decorators) {
 		boolean virtual = context.getEnvironment().getProperty("spring.threads.virtual.enabled", boolean.class, false);
-		this.threads = new IsolatedThreads("cluster-task", virtual, context.getBeanFactory().getBeanClassLoader());
+		ClassLoader loader = context.getBeanFactory().getBeanClassLoader();
+		this.threads = new IsolatedThreads("cluster-task", virtual, loader);
+		this.brief = (virtual || Runtime.getRuntime().availableProcessors() == 1) ? null : new BriefRuns(this.threads,
+				new IsolatedThreads("cluster-brief-task", true, loader), System::nanoTime);
 		this.decorator = SingletonSupplier.of(() -> new CompositeTaskDecorator(decorators.orderedStream().toList()));
 	}
 
 	/**
-	 * Starts a thread that executes a run, or passes it on. The calling thread executes
-	 * no code of the application.
+	 * Returns the dispatcher of one handler, which starts a thread that executes a run or
+	 * passes it on. The calling thread executes no code of the application.
 	 */
-	void start(Run run, Runnable work) {
-		this.threads.newThread(() -> {
+	Consumer<Run> dispatcher(Consumer<Run> work) {
+		Executor executor = (this.brief != null) ? this.brief.newExecutor()
+				: (task) -> this.threads.newThread(task).start();
+		return (run) -> executor.execute(() -> {
 			try {
-				work.run();
+				work.accept(run);
 			}
 			catch (RuntimeException | Error ex) {
 				if (!run.cannotStart(ex)) {
 					throw ex;
 				}
 			}
-		}).start();
+		});
 	}
 
 	/** Applies the application's decorators, as Spring Boot does for its executors. */
