@@ -1,6 +1,8 @@
 package io.submarine.cluster.simulation;
 
 import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.concurrent.CancellationException;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
@@ -9,10 +11,17 @@ import ch.qos.logback.classic.Level;
 import ch.qos.logback.classic.Logger;
 import ch.qos.logback.classic.spi.ILoggingEvent;
 import ch.qos.logback.core.read.ListAppender;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import org.slf4j.LoggerFactory;
+
 import io.submarine.cluster.internal.protocol.StoredTask;
 import io.submarine.cluster.internal.protocol.TaskEdit.Action;
 import io.submarine.cluster.internal.protocol.TaskKeys;
 import io.submarine.cluster.internal.state.StoredTasks;
+import io.submarine.cluster.internal.task.Handler;
 import io.submarine.cluster.internal.task.Run;
 import io.submarine.cluster.internal.task.TaskViews;
 import io.submarine.cluster.internal.task.UnreadableDataException;
@@ -25,11 +34,6 @@ import io.submarine.cluster.task.TaskCrashedException;
 import io.submarine.cluster.task.TaskInfo;
 import io.submarine.cluster.task.TaskPostponedException;
 import io.submarine.cluster.task.WaitReason.Cause;
-import org.junit.jupiter.api.AfterEach;
-import org.junit.jupiter.api.Test;
-import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.CsvSource;
-import org.slf4j.LoggerFactory;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -90,6 +94,30 @@ class TaskFailureTests extends TaskScenario {
 		assertThat(stored(TYPE)).singleElement().matches(StoredTask::getFailed);
 		assertThat(stored(CALLBACK)).map((task) -> task.getCause().getFailure())
 			.containsExactly(CancellationException.class.getName());
+	}
+
+	@ParameterizedTest
+	@CsvSource({ "org.postgresql.jdbc.PgStatement, 1", "org.springframework.transaction.support.TransactionTemplate, 1",
+			"java.net.Socket, 3" })
+	void runThatIgnoresItsTimeoutKeepsItsThreadsSlotOnlyWhileItHasAConnection(String hangsIn, int started) {
+		Thread hanging = new Thread() {
+			@Override
+			public StackTraceElement[] getStackTrace() {
+				return new StackTraceElement[] { new StackTraceElement(hangsIn, "execute", null, 0) };
+			}
+		};
+		List<Run> runs = new ArrayList<>();
+		this.sim.start().engine
+			.add(new Handler(TaskSimulation.type(TYPE, this.policy).build(), 1, Duration.ofSeconds(1), (run) -> {
+				run.begin(hanging);
+				runs.add(run);
+			}));
+		enqueue(TYPE, "t", 3);
+		this.sim.advance(30_000);
+		assertThat(runs).hasSize(started);
+		assertThat(stored(TYPE)).filteredOn(StoredTask::getFailed).hasSize(started);
+		runs.getFirst().end(null);
+		this.sim.await("the second run", 500, () -> runs.size() > 1);
 	}
 
 	@Test
@@ -163,6 +191,7 @@ class TaskFailureTests extends TaskScenario {
 
 	@Test
 	void secondCrashedTaskIsPostponedAndIsNotBlamedForTheNextCrash() {
+		captureTheLog();
 		crashWith("a", "b");
 		Instance worker = start(4);
 		run(0);
@@ -172,6 +201,8 @@ class TaskFailureTests extends TaskScenario {
 		succeedAfter((run) -> 10);
 		start(4);
 		this.sim.advance(30_000);
+		assertThat(this.log.list).map(ILoggingEvent::getFormattedMessage)
+			.anyMatch((line) -> line.startsWith("Repeating task 'a'"));
 		assertThat(started()).containsExactly("a", "b");
 		assertThat(stored(TYPE)).map((task) -> task.getKey().getId() + " " + task.getRuns(0).getFailure())
 			.containsExactly("a " + TaskCrashedException.class.getName());

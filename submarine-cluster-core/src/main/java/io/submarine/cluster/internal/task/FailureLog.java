@@ -74,7 +74,7 @@ final class FailureLog {
 				&& window(task, result).finals.incrementAndGet() <= MAX_NAMED) {
 			logger.error("The {} has failed finally, and {}. Cause: {}: {}", TaskKeys.describe(task.getKey()),
 					task.hasRecurrence() ? "continues with its next scheduled run"
-							: "is kept until it is retried or canceled",
+							: "is kept unless it is replaced, retried or canceled",
 					result.getFailure(), result.getMessage());
 		}
 	}

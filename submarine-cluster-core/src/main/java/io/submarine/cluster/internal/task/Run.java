@@ -46,6 +46,9 @@ public final class Run implements TaskContext {
 	 */
 	final CompletableFuture<Throwable> startFailure = new CompletableFuture<>();
 
+	/** Completes when the run's thread has left the handler, even after the result. */
+	final CompletableFuture<Void> left = new CompletableFuture<>();
+
 	private final StoredTask task;
 
 	private final CountDownLatch taken = new CountDownLatch(1);
@@ -220,6 +223,7 @@ public final class Run implements TaskContext {
 		}
 		this.lock.end(false);
 		this.result.complete(Objects.requireNonNull(own));
+		this.left.complete(null);
 	}
 
 	/** Gives the claim back unless a thread has taken the run. */
@@ -266,6 +270,13 @@ public final class Run implements TaskContext {
 	/** Returns what the run's thread is doing. */
 	synchronized StackTraceElement[] stackTrace() {
 		return (this.thread != null) ? this.thread.getStackTrace() : new StackTraceElement[0];
+	}
+
+	/** Returns whether the run's thread is in a database call or in a transaction. */
+	boolean usesConnection() {
+		return Stream.of(stackTrace())
+			.map(StackTraceElement::getClassName)
+			.anyMatch((name) -> name.contains(".jdbc.") || name.startsWith("org.springframework.transaction."));
 	}
 
 	/**

@@ -154,6 +154,11 @@ final class Runs {
 			run.skip(Failures.result(failure).setLast(true));
 			return;
 		}
+		if (!run.isJob() && task.getCrashes() > 0 && isWorthLogging(task.getKey(), "crashed")) {
+			logger.warn(
+					"Repeating {}, whose worker has crashed, frozen or lost its connection. Consecutive crashes: {}",
+					TaskKeys.describe(task.getKey()), task.getCrashes());
+		}
 		slots(run).take(run, handler, () -> this.isolation.admit(run, () -> dispatchWhenSettled(run, handler)));
 	}
 
@@ -293,10 +298,25 @@ final class Runs {
 		}
 	}
 
+	/**
+	 * An abandoned run keeps its slot while it has a connection, because each retry would
+	 * otherwise take another one.
+	 */
+	private void releaseSlot(Run run) {
+		if (run.isJob() || !run.usesConnection()) {
+			slots(run).release(run);
+			return;
+		}
+		var _ = run.left.thenRun(() -> this.loop.execute(() -> {
+			slots(run).release(run);
+			this.onChange.run();
+		}));
+	}
+
 	private void ended(Run run, TaskResult.Builder result, long millis) {
 		this.active.remove(run.lock.token());
 		this.isolation.ended(run);
-		slots(run).release(run);
+		releaseSlot(run);
 		this.results.add(run, result, millis);
 		Recurrence recurrence = run.task().getRecurrence();
 		if (recurrence.getSchedule().hasCron() && result.getKind() != TaskResult.Kind.RETURNED
