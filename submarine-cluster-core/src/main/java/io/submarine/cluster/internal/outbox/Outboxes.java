@@ -7,6 +7,9 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.function.Consumer;
+import java.util.stream.Stream;
+
+import org.jspecify.annotations.Nullable;
 
 import io.submarine.cluster.internal.client.ClusterClient;
 import io.submarine.cluster.internal.protocol.TaskEdit;
@@ -14,7 +17,6 @@ import io.submarine.cluster.internal.protocol.TaskKey;
 import io.submarine.cluster.internal.support.caller.CurrentTransaction;
 import io.submarine.cluster.internal.support.caller.Frame;
 import io.submarine.cluster.internal.support.concurrent.Callbacks;
-import org.jspecify.annotations.Nullable;
 
 /**
  * The outboxes of one cluster, of which each transaction manager has at most one.
@@ -92,13 +94,14 @@ public final class Outboxes {
 	}
 
 	/**
-	 * Waits up to a second until the committed tasks of a type have been sent.
-	 * @param type the type, or {@code null} for all rows
+	 * Waits up to a second until the committed tasks of some types have been sent.
+	 * @param types the types, or none for all rows
 	 */
-	public void awaitSweep(@Nullable String type) {
+	public void awaitSweep(String... types) {
 		CompletableFuture<?> swept = CompletableFuture.allOf(this.newestByName.values()
 			.stream()
-			.map((outbox) -> outbox.sweep(type))
+			.flatMap((outbox) -> (types.length > 0) ? Stream.of(types).map(outbox::sweep)
+					: Stream.of(outbox.sweep(null)))
 			.toArray(CompletableFuture<?>[]::new));
 		Callbacks.await(swept, SWEEP_TIMEOUT, (incomplete) -> {
 		});

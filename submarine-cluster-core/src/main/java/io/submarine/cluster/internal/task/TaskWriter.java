@@ -244,13 +244,14 @@ final class TaskWriter {
 	/** Waits briefly until the cluster has applied the committed rows of a type. */
 	void awaitRows(String type) {
 		this.calls.client().startIfNew();
-		this.outboxes.awaitSweep(type);
+		// The rows of workflows, which can contain any type, have the application's name.
+		this.outboxes.awaitSweep(type, this.engine.settings().application());
 	}
 
 	/** Waits briefly until the cluster has applied all committed rows. */
 	void awaitAllRows() {
 		this.calls.client().startIfNew();
-		this.outboxes.awaitSweep(null);
+		this.outboxes.awaitSweep();
 	}
 
 	/**

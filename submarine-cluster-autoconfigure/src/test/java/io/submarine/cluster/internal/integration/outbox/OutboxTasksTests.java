@@ -6,22 +6,24 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
-
 import javax.sql.DataSource;
 
-import io.submarine.cluster.Cluster;
-import io.submarine.cluster.NotAppliedException;
-import io.submarine.cluster.NotAppliedException.Reason;
-import io.submarine.cluster.ReadFailedException;
-import io.submarine.cluster.metadata.Transaction;
-import io.submarine.cluster.task.ClusterTasks;
-import io.submarine.cluster.task.Task;
-import io.submarine.cluster.task.TaskInfo;
-import io.submarine.cluster.testing.InBothModes;
-import io.submarine.cluster.testing.Instances;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
+
+import io.submarine.cluster.Cluster;
+import io.submarine.cluster.NotAppliedException.Reason;
+import io.submarine.cluster.NotAppliedException;
+import io.submarine.cluster.ReadFailedException;
+import io.submarine.cluster.metadata.Transaction;
+import io.submarine.cluster.task.ClusterTasks;
+import io.submarine.cluster.task.ClusterWorkflows;
+import io.submarine.cluster.task.Task;
+import io.submarine.cluster.task.TaskInfo;
+import io.submarine.cluster.task.Workflow;
+import io.submarine.cluster.testing.InBothModes;
+import io.submarine.cluster.testing.Instances;
 
 import org.springframework.context.ConfigurableApplicationContext;
 import org.springframework.context.annotation.Bean;
@@ -134,6 +136,36 @@ class OutboxTasksTests {
 			.map((id) -> tasks.findData("mail", id, String.class).orElse("none")))
 			.containsExactly("none", "later", "old", "old");
 		await().until(() -> tasks.list("invoice").size() == 1);
+	}
+
+	@Test
+	void callsThatReachATaskOfAWorkflowFollowTheRowOfThatWorkflow() {
+		ConfigurableApplicationContext context = startWithoutSweeps();
+		ClusterTasks tasks = context.getBean(ClusterTasks.class);
+		ClusterWorkflows workflows = context.getBean(ClusterWorkflows.class);
+		Workflow workflow = Workflow.of(Task.of("mail", "x").id("a"));
+		commitAndCrash(context,
+				() -> Stream.of("found", "can/celed", "listed").map(workflow::id).forEach(workflows::start));
+		assertThat(tasks.find("mail", "found/a")).isPresent();
+		tasks.cancel("mail", "can/celed/a");
+		await().untilAsserted(
+				() -> assertThat(tasks.list("mail")).extracting(TaskInfo::id).containsExactly("found/a", "listed/a"));
+	}
+
+	@Test
+	void workflowThatWaitsForTheQuotaDoesNotRefuseOneOfASmallType() {
+		ConfigurableApplicationContext context = this.instances.start(OutboxTests.Application.class, "url=" + this.url,
+				"submarine.cluster.tasks.max-size=1MB");
+		ClusterWorkflows workflows = context.getBean(ClusterWorkflows.class);
+		TransactionTemplate transactions = transactions(context);
+		Workflow large = Workflow.of(Task.of("mail", new byte[900_000]));
+		workflows.start(large);
+		transactions.executeWithoutResult((status) -> workflows.start(large.id("waiting")));
+		assertThatExceptionOfType(ReadFailedException.class).isThrownBy(() -> workflows.find("waiting"));
+		assertThatExceptionOfType(NotAppliedException.class)
+			.isThrownBy(() -> transactions.executeWithoutResult((status) -> workflows.start(large)));
+		String small = transactions.execute((status) -> workflows.start(Workflow.of(Task.of("invoice", "x"))));
+		assertThat(workflows.find(small)).isPresent();
 	}
 
 	@Test

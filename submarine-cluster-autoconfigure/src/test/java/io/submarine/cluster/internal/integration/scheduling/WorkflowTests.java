@@ -133,12 +133,10 @@ class WorkflowTests {
 			.containsExactly(tuple("#1", 1), tuple("a", 1), tuple("bb", 1), tuple("best", 2));
 		assertThat(this.workflows.results(done.id(), "evaluate", String.class)).containsValue("bb");
 
-		WorkflowInfo twice = run(Workflow.of(Task.of("search", List.of("a", "a"))));
+		WorkflowInfo twice = run(Workflow.of(Task.of("search", List.of("a"))).then(train("a", 2)));
 		assertThat(twice.state()).isEqualTo(State.FAILED);
-		assertThat(twice.tasks()).singleElement()
-			.extracting((step) -> step.lastRun().message())
-			.asString()
-			.contains("a");
+		assertThat(twice.tasks()).hasSize(2);
+		assertThat(twice.tasks().getFirst().lastRun().message()).contains("already has a task");
 
 		this.tasks.enqueue(Task.of("search", List.of("a")).id("alone"));
 		assertThat(await().until(() -> this.tasks.find("search", "alone").orElseThrow().lastFailure(), Objects::nonNull)
