@@ -20,9 +20,12 @@ public final class Workflow {
 
 	private final List<List<Task>> stages;
 
-	private Workflow(@Nullable String id, List<List<Task>> stages) {
+	private final @Nullable Task otherwise;
+
+	private Workflow(@Nullable String id, List<List<Task>> stages, @Nullable Task otherwise) {
 		this.id = id;
 		this.stages = stages;
+		this.otherwise = otherwise;
 	}
 
 	/**
@@ -40,7 +43,7 @@ public final class Workflow {
 	 * @return the workflow
 	 */
 	public static Workflow of(Collection<Task> stage) {
-		return new Workflow(null, List.of()).then(stage);
+		return new Workflow(null, List.of(), null).then(stage);
 	}
 
 	/**
@@ -58,8 +61,29 @@ public final class Workflow {
 	 * @return the modified workflow
 	 */
 	public Workflow then(Collection<Task> stage) {
-		return stage.isEmpty() ? this
-				: new Workflow(this.id, Stream.concat(this.stages.stream(), Stream.of(List.copyOf(stage))).toList());
+		return stage.isEmpty() ? this : new Workflow(this.id,
+				Stream.concat(this.stages.stream(), Stream.of(List.copyOf(stage))).toList(), this.otherwise);
+	}
+
+	/**
+	 * Sets the task that is enqueued when the workflow stops running without success,
+	 * because it has failed, or was canceled or deleted. That happens atomically, and
+	 * again only if a retry has revived the workflow. The task can read
+	 * {@link TaskContext#workflowId()} and the results so far, but belongs to no stage,
+	 * and does not affect the workflow's state.
+	 * @param task the task, whose delay starts when it is enqueued
+	 * @return the modified workflow
+	 */
+	public Workflow otherwise(Task task) {
+		return new Workflow(this.id, this.stages, Objects.requireNonNull(task, "'task' must not be null"));
+	}
+
+	/**
+	 * Returns the task that follows a failure or a cancellation.
+	 * @return the task, or {@code null} if none was set
+	 */
+	public @Nullable Task otherwise() {
+		return this.otherwise;
 	}
 
 	/**
@@ -69,7 +93,7 @@ public final class Workflow {
 	 * @return the modified workflow
 	 */
 	public Workflow id(String value) {
-		return new Workflow(Objects.requireNonNull(value, "'id' must not be null"), this.stages);
+		return new Workflow(Objects.requireNonNull(value, "'id' must not be null"), this.stages, this.otherwise);
 	}
 
 	/**
@@ -90,12 +114,13 @@ public final class Workflow {
 
 	@Override
 	public boolean equals(@Nullable Object other) {
-		return other instanceof Workflow that && Objects.equals(this.id, that.id) && this.stages.equals(that.stages);
+		return other instanceof Workflow that && Objects.equals(this.id, that.id) && this.stages.equals(that.stages)
+				&& Objects.equals(this.otherwise, that.otherwise);
 	}
 
 	@Override
 	public int hashCode() {
-		return Objects.hash(this.id, this.stages);
+		return Objects.hash(this.id, this.stages, this.otherwise);
 	}
 
 	@Override

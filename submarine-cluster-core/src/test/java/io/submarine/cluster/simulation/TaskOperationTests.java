@@ -135,6 +135,28 @@ class TaskOperationTests extends TaskScenario {
 	}
 
 	@Test
+	void retryAllLeavesTheDelayThatAHandlerHasChosen() {
+		this.policy.setMaxRetries(1).setBackOffMillis(60_000);
+		enqueue(TYPE, "t", 2);
+		start(2);
+		run(0).end(new IllegalStateException());
+		run(1).end(new TaskPostponedException(Duration.ofHours(2)));
+		this.sim.advance(300);
+		assertThat(this.tasks.retryAll(TaskFilter.of(TYPE))).isOne();
+		assertWaits("t1", Cause.POSTPONED, 0, Duration.ofHours(2));
+	}
+
+	@Test
+	void cancelingTheQueueOfAGroupLeavesTheLaterStagesThatItDoesNotShow() {
+		this.workflows.start(Workflow.of(task("a")).then(task("b").group("g")).id("w"));
+		enqueue(TYPE, "g", 2);
+		assertThat(this.sim.operator.api
+			.operateAll(TaskSelection.newBuilder().setType(TYPE).setGroup("g").setClaimOrder(true), Action.CANCEL))
+			.isEqualTo(2);
+		assertThat(this.workflows.find("w")).map(WorkflowInfo::state).contains(WorkflowInfo.State.RUNNING);
+	}
+
+	@Test
 	void cancelAllCancelsAWorkflowOnce() {
 		this.workflows.start(Workflow.of(task("a"), task("b")).then(Task.of("app/other", "")).id("w"));
 		assertThat(this.tasks.cancelAll(TaskFilter.of(TYPE))).isOne();

@@ -328,7 +328,8 @@ class TaskSimulationTests {
 					.setGroup("g".repeat(upTo(3)))
 					.setDelayMillis((upTo(5) == 0) ? 500 : 0));
 			}
-			return start;
+			return (upTo(2) == 0) ? start
+					: start.addEdits(TaskSimulation.edit(Action.ENQUEUE, STEP, id + "/otherwise"));
 		}
 
 		private void send(TaskEdit.Builder edit) {

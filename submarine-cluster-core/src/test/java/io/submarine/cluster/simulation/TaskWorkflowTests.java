@@ -7,24 +7,29 @@ import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.stream.IntStream;
 
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
 import io.submarine.cluster.NotAppliedException;
 import io.submarine.cluster.internal.protocol.TaskKeys;
 import io.submarine.cluster.internal.task.EngineAccess;
+import io.submarine.cluster.internal.task.Run;
 import io.submarine.cluster.internal.task.TaskViews;
 import io.submarine.cluster.job.JobSchedule;
 import io.submarine.cluster.simulation.TaskSimulation.Instance;
 import io.submarine.cluster.task.Task;
+import io.submarine.cluster.task.TaskInfo;
 import io.submarine.cluster.task.Workflow;
 import io.submarine.cluster.task.WorkflowInfo;
-import org.junit.jupiter.api.Test;
-import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.CsvSource;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
 
 /** The rules for workflows. */
 class TaskWorkflowTests extends TaskScenario {
+
+	private static final String CLEANUP = "app/cleanup";
 
 	private WorkflowInfo info() {
 		this.sim.advance(500);
@@ -116,6 +121,65 @@ class TaskWorkflowTests extends TaskScenario {
 	}
 
 	@Test
+	void otherwiseFollowsEachFailureOnceTheStageHasFinished() {
+		this.workflows.start(Workflow.of(task("a"), task("b"))
+			.then(task("c"))
+			.otherwise(Task.of(CLEANUP, "data").id("undo").group("g").after(Duration.ofSeconds(5)))
+			.id("w"));
+		start(2, TYPE, CLEANUP);
+		run(0).end(new IllegalStateException());
+		this.sim.advance(10_000);
+		assertThat(stored(CLEANUP)).isEmpty();
+		run(1).end(null);
+		this.sim.advance(4_900);
+		this.sim.cluster.reloadFromSnapshot();
+		assertThat(this.sim.starts).hasSize(2);
+		assertThat(run(2)).returns("w/undo", Run::id).returns("w", Run::workflowId);
+		assertThat(run(2).task().getData().toStringUtf8()).isEqualTo("\"data\"");
+		assertThat(info()).returns(WorkflowInfo.State.FAILED, WorkflowInfo::state);
+		assertThat(info().tasks()).hasSize(3);
+		run(2).end(null);
+
+		this.workflows.retry("w");
+		run(3).end(new IllegalStateException());
+		run(4).end(null);
+		this.workflows.cancel("w");
+		this.workflows.delete("w");
+		awaitNoTasks(1_000);
+		assertThat(started()).containsExactly("w/a", "w/b", "w/undo", "w/a", "w/undo");
+	}
+
+	@Test
+	void otherwiseFollowsACancellationOrDeletionOnceButNoSuccess() {
+		List<String> ids = List.of("succeeds", "canceled", "deleted", "by its task");
+		ids.forEach((id) -> this.workflows.start(Workflow.of(task("a")).otherwise(Task.of(CLEANUP, id)).id(id)));
+		start(1);
+		run(0).end(null);
+		run(1);
+		this.workflows.cancel("canceled");
+		this.workflows.delete("deleted");
+		this.tasks.cancel(TYPE, "by its task/a");
+		ids.forEach(this.workflows::cancel);
+		ids.forEach(this.workflows::delete);
+		assertThat(this.tasks.list(CLEANUP)).map(TaskInfo::workflowId)
+			.containsExactly("by its task", "canceled", "deleted");
+	}
+
+	@Test
+	void runThatAddsTheSameTaskAgainAddsItOnce() {
+		this.workflows.start(Workflow.of(task("a")).id("w"));
+		handle(TYPE, (run) -> {
+			if (run.id().equals("w/a")) {
+				Collections.nCopies(2, task("added")).forEach(run::add);
+			}
+			return null;
+		});
+		this.sim.advance(5_000);
+		assertThat(started()).containsExactly("w/a", "w/added");
+		assertThat(info().state()).isEqualTo(WorkflowInfo.State.SUCCEEDED);
+	}
+
+	@Test
 	void tasksThatAFailedRunHasAddedAreNotStored() {
 		this.policy.setMaxRetries(1);
 		this.workflows.start(Workflow.of(task("a")).id("w"));
@@ -151,8 +215,9 @@ class TaskWorkflowTests extends TaskScenario {
 	@Test
 	void invalidWorkflowStoresNothing() {
 		Task recurring = task("r").every(JobSchedule.fixedRate(Duration.ofHours(1)));
-		for (Workflow invalid : List.of(Workflow.of(task("a")).then(recurring), Workflow.of(task("a")).then(task("a")),
-				Workflow.of(Collections.nCopies(1_001, Task.of(TYPE, ""))))) {
+		for (Workflow invalid : List.of(Workflow.of(task("a")).then(recurring),
+				Workflow.of(task("a")).otherwise(recurring), Workflow.of().otherwise(task("a")),
+				Workflow.of(task("a")).then(task("a")), Workflow.of(Collections.nCopies(1_001, Task.of(TYPE, ""))))) {
 			assertThatExceptionOfType(NotAppliedException.class).isThrownBy(() -> this.workflows.start(invalid));
 		}
 		assertThat(stored(TYPE)).isEmpty();

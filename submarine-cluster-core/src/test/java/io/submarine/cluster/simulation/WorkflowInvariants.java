@@ -61,6 +61,29 @@ final class WorkflowInvariants {
 			check(workflow, Objects.requireNonNullElse(steps.remove(workflow.getNumber()), List.of()));
 		}
 		History.require(steps.isEmpty(), "tasks outlast their workflow", steps);
+		StoredTasks.workflows(before).forEach((workflow) -> checkOtherwise(workflow, before, after));
+	}
+
+	private static void checkOtherwise(StoredWorkflow workflow, ClusterState before, ClusterState after) {
+		boolean stopped = isRunning(workflow, before) && !isRunning(workflow, after) && StoredTasks.workflows(after)
+			.stream()
+			.noneMatch((each) -> each.getNumber() == workflow.getNumber() && each.getOutcome() == Outcome.SUCCEEDED);
+		List<StoredTask> stored = StoredTasks.of(after)
+			.values()
+			.stream()
+			.filter((task) -> task.getPart().getWorkflow().equals(workflow.getKey()) && !TaskKeys.isStep(task)
+					&& !task.hasCause() && !StoredTasks.of(before).containsKey(task.getKey()))
+			.toList();
+		History.require(stored.size() == ((stopped && workflow.hasOtherwise()) ? 1 : 0),
+				"not exactly the failures and cancellations of a workflow store its task", workflow, stored);
+	}
+
+	private static boolean isRunning(StoredWorkflow workflow, ClusterState state) {
+		return StoredTasks.of(state)
+			.values()
+			.stream()
+			.anyMatch((task) -> TaskKeys.isStep(task) && task.getKey().getNumber() == workflow.getNumber()
+					&& !task.getFailed() && !task.getPart().getHeld() && !task.getPart().getSucceeded());
 	}
 
 	private static void check(StoredWorkflow workflow, List<StoredTask> tasks) {

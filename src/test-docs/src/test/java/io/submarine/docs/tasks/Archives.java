@@ -33,6 +33,7 @@ class Archives {
 		this.workflows.start(Workflow.of(Task.of("scan", new Playlist(playlist, tenant)))
 			.then(Task.of("sum", playlist).id("total"))
 			.then(Task.of("notify", tenant))
+			.otherwise(Task.of("apologize", tenant))
 			.id("archive-" + playlist));
 	}
 
@@ -56,6 +57,11 @@ class Archives {
 	@TaskHandler("notify")
 	void notifyTenant(String tenant) {
 		this.notified.add(tenant);
+	}
+
+	@TaskHandler("apologize")
+	void apologize(String tenant) {
+		this.notified.add("sorry, " + tenant);
 	}
 
 	Optional<Long> totalSize(String playlist) {

@@ -71,6 +71,7 @@ class WorkflowExamplesTests {
 		this.archives.archive("private,public", "globex");
 		assertThat(this.workflows.await("archive-private,public", LIMIT)).map(WorkflowInfo::state)
 			.contains(WorkflowInfo.State.FAILED);
+		await().atMost(LIMIT).untilAsserted(() -> assertThat(this.archives.notified()).contains("sorry, globex"));
 		assertThat(this.archives.notified()).doesNotContain("globex");
 
 		this.workflows.retry("archive-private,public");

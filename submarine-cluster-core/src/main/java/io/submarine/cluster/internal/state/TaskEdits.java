@@ -36,7 +36,7 @@ final class TaskEdits {
 			case PAUSE, RESUME, RUN_NOW, STOP -> named;
 			case CANCEL, RETRY, ENQUEUE, PUT -> named && !TaskKeys.isJob(key);
 			case PAUSE_TYPE, RESUME_TYPE -> !TaskKeys.isJob(key);
-			case START_WORKFLOW -> named && WorkflowEdits.areStages(edit.getEditsList());
+			case START_WORKFLOW -> named && WorkflowEdits.isValidStart(edit);
 			case RETRY_WORKFLOW, CANCEL_WORKFLOW, DELETE_WORKFLOW -> named;
 			case BATCH -> edit.getEditsCount() <= Expiry.BATCH && edit.getEditsList()
 				.stream()

@@ -52,6 +52,9 @@ final class TaskEnds {
 		}
 		else if (draft.tasks.isFair(stored.getKey()) && !succeeded && !obsolete) {
 			TaskResults.apply(draft, stored, result);
+			if (TaskKeys.isStep(stored)) {
+				WorkflowEdits.advance(draft, stored.getPart().getWorkflow());
+			}
 		}
 		else {
 			TaskRuns.endClaim(draft, stored, result);

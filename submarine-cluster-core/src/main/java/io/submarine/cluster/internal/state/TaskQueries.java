@@ -98,6 +98,7 @@ final class TaskQueries {
 		StoredWorkflow stored = workflow.stored();
 		return WorkflowView.newBuilder()
 			.setWorkflow(stored.toBuilder()
+				.clearOtherwise()
 				.setStartedMillis(stored.getStartedMillis() + wallOffset)
 				.setEndedMillis(workflow.hasEnded() ? stored.getEndedMillis() + wallOffset : 0))
 			.setState(workflow.state())

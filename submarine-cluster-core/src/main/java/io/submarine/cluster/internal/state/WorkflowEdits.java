@@ -20,6 +20,7 @@ import io.submarine.cluster.internal.protocol.TaskKey;
 import io.submarine.cluster.internal.protocol.TaskKeys;
 import io.submarine.cluster.internal.protocol.TaskResult;
 import io.submarine.cluster.internal.protocol.WorkflowPart;
+import io.submarine.cluster.internal.protocol.WorkflowView;
 import io.submarine.cluster.internal.state.TaskQueue.Due;
 import io.submarine.cluster.internal.state.WorkflowIndex.Step;
 
@@ -36,11 +37,21 @@ final class WorkflowEdits {
 	private WorkflowEdits() {
 	}
 
-	/** Returns whether tasks are valid, and form stages without a gap. */
-	static boolean areStages(List<TaskEdit> tasks) {
+	/** Returns whether the tasks of a start are valid, and form stages without a gap. */
+	static boolean isValidStart(TaskEdit start) {
+		return start.getEditsList().stream().allMatch(WorkflowEdits::isValidTask) && areStages(stepsOf(start));
+	}
+
+	/** Leaves out the task that follows a failure or a cancellation. */
+	private static List<TaskEdit> stepsOf(TaskEdit start) {
+		List<TaskEdit> tasks = start.getEditsList();
+		return (!tasks.isEmpty() && tasks.getLast().getStage() == 0) ? tasks.subList(0, tasks.size() - 1) : tasks;
+	}
+
+	private static boolean areStages(List<TaskEdit> tasks) {
 		int stage = 0;
 		for (TaskEdit task : tasks) {
-			if (!isValidTask(task) || task.getStage() < Math.max(1, stage) || task.getStage() > stage + 1) {
+			if (task.getStage() < Math.max(1, stage) || task.getStage() > stage + 1) {
 				return false;
 			}
 			stage = task.getStage();
@@ -78,14 +89,19 @@ final class WorkflowEdits {
 		if (before.fair().workflows().containsKey(edit.getKey())) {
 			return Outcome.NO_EFFECT;
 		}
-		StoredWorkflow workflow = save(draft,
-				StoredWorkflow.newBuilder()
-					.setKey(edit.getKey())
-					.setNumber(TaskChanges.nextNumber(draft))
-					.setStage(1)
-					.setStages(edit.getEditsList().getLast().getStage())
-					.setStartedMillis(draft.timeMillis));
-		edit.getEditsList().forEach((task) -> store(draft, workflow, task, task.getStage(), edit.getHeadersList()));
+		List<TaskEdit> steps = stepsOf(edit);
+		StoredWorkflow.Builder started = StoredWorkflow.newBuilder()
+			.setKey(edit.getKey())
+			.setNumber(TaskChanges.nextNumber(draft))
+			.setStage(1)
+			.setStages(steps.getLast().getStage())
+			.setStartedMillis(draft.timeMillis);
+		if (steps.size() < edit.getEditsCount()) {
+			TaskEdit otherwise = edit.getEditsList().getLast();
+			started.setOtherwise(task(draft, edit.getKey(), otherwise, true, edit.getHeadersList()));
+		}
+		StoredWorkflow workflow = save(draft, started);
+		steps.forEach((task) -> store(draft, workflow, task, task.getStage(), edit.getHeadersList()));
 		TaskQuota.check(draft, before, edit);
 		return Outcome.APPLIED;
 	}
@@ -101,17 +117,26 @@ final class WorkflowEdits {
 	}
 
 	private static void store(Draft draft, StoredWorkflow workflow, TaskEdit edit, int stage, List<Header> headers) {
-		boolean held = stage > workflow.getStage();
+		StoredTask.Builder task = task(draft, workflow.getKey(), edit, stage > workflow.getStage(), headers);
+		task.getPartBuilder().setStage(stage);
+		TaskChanges.save(draft, numbered(draft, task, workflow.getNumber()));
+	}
+
+	private static StoredTask.Builder task(Draft draft, TaskKey workflow, TaskEdit edit, boolean held,
+			List<Header> headers) {
 		StoredTask.Builder task = StoredTask.newBuilder()
-			.setKey(draft.tasks.withSharedType(keyOf(workflow, edit)))
-			.setSequence(TaskChanges.nextNumber(draft))
+			.setKey(edit.getKey())
 			.setPart(WorkflowPart.newBuilder()
-				.setWorkflow(workflow.getKey())
-				.setStage(stage)
+				.setWorkflow(workflow)
 				.setHeld(held)
 				.setDelayMillis(held ? edit.getDelayMillis() : 0));
 		headers.forEach(task::addHeaders);
-		TaskChanges.save(draft, TaskControls.fill(draft, task, edit));
+		return TaskControls.fill(draft, task, edit);
+	}
+
+	private static StoredTask.Builder numbered(Draft draft, StoredTask.Builder task, long number) {
+		return task.setKey(draft.tasks.withSharedType(task.getKey().toBuilder().setNumber(number).build()))
+			.setSequence(TaskChanges.nextNumber(draft));
 	}
 
 	/**
@@ -145,7 +170,7 @@ final class WorkflowEdits {
 			draft.tasks = before;
 			return RefusedSuccess.newBuilder().setCause(RefusedSuccess.Cause.MEMORY);
 		}
-		advance(draft, draft.tasks.fair().workflow(workflow.stored().getKey()));
+		advance(draft, workflow.stored().getKey());
 		return null;
 	}
 
@@ -168,23 +193,41 @@ final class WorkflowEdits {
 		return null;
 	}
 
-	private static void advance(Draft draft, WorkflowIndex workflow) {
+	/** Ends the current stage if a task that has just finished was its last. */
+	static void advance(Draft draft, TaskKey key) {
+		WorkflowIndex workflow = draft.tasks.fair().workflow(key);
 		StoredWorkflow stored = workflow.stored();
-		if (workflow.open() > 0 || workflow.failed() > 0) {
+		if (workflow.open() > 0) {
 			return;
 		}
-		if (stored.getStage() == stored.getStages()) {
-			save(draft,
-					stored.toBuilder().setOutcome(StoredWorkflow.Outcome.SUCCEEDED).setEndedMillis(draft.timeMillis));
-			return;
+		if (workflow.failed() > 0) {
+			storeOtherwise(draft, stored);
 		}
-		save(draft, stored.toBuilder().setStage(stored.getStage() + 1));
-		for (Step step : workflow.stage(stored.getStage() + 1)) {
-			StoredTask.Builder task = draft.tasks.get(step.key()).toBuilder();
-			task.setDueMillis(Math.max(task.getDueMillis(), draft.timeMillis + task.getPart().getDelayMillis()));
-			task.getPartBuilder().clearHeld().clearDelayMillis();
-			TaskChanges.save(draft, task);
+		else if (stored.getStage() == stored.getStages()) {
+			end(draft, stored, StoredWorkflow.Outcome.SUCCEEDED);
 		}
+		else {
+			save(draft, stored.toBuilder().setStage(stored.getStage() + 1));
+			workflow.stage(stored.getStage() + 1)
+				.forEach((step) -> release(draft, draft.tasks.get(step.key()).toBuilder()));
+		}
+	}
+
+	private static void release(Draft draft, StoredTask.Builder task) {
+		task.setDueMillis(Math.max(task.getDueMillis(), draft.timeMillis + task.getPart().getDelayMillis()));
+		task.getPartBuilder().clearHeld().clearDelayMillis();
+		TaskChanges.save(draft, task);
+	}
+
+	/** Needs no check of the quota, which has counted the task since the start. */
+	private static void storeOtherwise(Draft draft, StoredWorkflow workflow) {
+		if (workflow.hasOtherwise()) {
+			release(draft, numbered(draft, workflow.getOtherwise().toBuilder(), TaskChanges.nextNumber(draft)));
+		}
+	}
+
+	private static void end(Draft draft, StoredWorkflow workflow, StoredWorkflow.Outcome outcome) {
+		save(draft, workflow.toBuilder().setOutcome(outcome).setEndedMillis(draft.timeMillis).clearOtherwise());
 	}
 
 	private static Outcome retry(Draft draft, WorkflowIndex workflow) {
@@ -208,15 +251,17 @@ final class WorkflowEdits {
 				TaskControls.cancel(draft, task);
 			}
 		}
-		save(draft,
-				workflow.stored()
-					.toBuilder()
-					.setOutcome(StoredWorkflow.Outcome.CANCELED)
-					.setEndedMillis(draft.timeMillis));
+		if (workflow.state() == WorkflowView.State.RUNNING) {
+			storeOtherwise(draft, workflow.stored());
+		}
+		end(draft, workflow.stored(), StoredWorkflow.Outcome.CANCELED);
 		return Outcome.APPLIED;
 	}
 
 	private static Outcome delete(Draft draft, WorkflowIndex workflow) {
+		if (workflow.state() == WorkflowView.State.RUNNING) {
+			storeOtherwise(draft, workflow.stored());
+		}
 		workflow.steps().forEach((step) -> TaskControls.cancel(draft, draft.tasks.get(step.key())));
 		draft.tasks = draft.tasks.with(draft.tasks.fair().replace(workflow.stored().getKey(), null));
 		return Outcome.APPLIED;

@@ -40,7 +40,8 @@ record WorkflowIndex(StoredWorkflow stored, TreePSet<Step> steps, int open, int 
 
 	/** Returns the memory that counts as unfinished or kept with the whole workflow. */
 	long bytes() {
-		return StoreCost.of(this.stored.getKey().getSerializedSize(), 2) + this.heldBytes;
+		return StoreCost.of(this.stored.getKey().getSerializedSize(), 2) + this.heldBytes
+				+ (this.stored.hasOtherwise() ? TaskUsage.bytesOf(this.stored.getOtherwise()) : 0);
 	}
 
 	Set<Step> stage(int stage) {

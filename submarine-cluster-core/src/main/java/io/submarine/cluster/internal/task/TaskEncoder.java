@@ -104,24 +104,32 @@ final class TaskEncoder {
 		long bytes = 0;
 		for (int stage = 1; stage <= workflow.stages().size(); stage++) {
 			for (Task task : workflow.stages().get(stage - 1)) {
-				TaskEdit edit = step(id, task, "#" + (keys.size() + 1)).setStage(stage)
-					.setDepth(start.getDepth() + stage - 1)
-					.build();
+				TaskEdit.Builder edit = step(id, task, "#" + (keys.size() + 1)).setStage(stage);
 				if (!keys.add(edit.getKey())) {
 					throw invalid("The %s was not started because it contains the %s twice.".formatted(workflow, task));
 				}
-				bytes += edit.getSerializedSize();
-				if (bytes > RequestLimits.TRANSACTION_BYTES) {
-					throw new NotAppliedException(Reason.LIMIT_EXCEEDED,
-							("The %s was not started because its tasks exceed the limit of %s bytes. Store the data "
-									+ "elsewhere, and pass its ID to the tasks.")
-								.formatted(workflow, RequestLimits.TRANSACTION_BYTES),
-							null);
-				}
-				start.addEdits(edit);
+				bytes = add(workflow, start, edit.setDepth(start.getDepth() + stage - 1).build(), bytes);
 			}
 		}
+		Task otherwise = workflow.otherwise();
+		if (otherwise != null) {
+			add(workflow, start, step(id, otherwise, "#otherwise").setDepth(start.getDepth() + 1).build(), bytes);
+		}
 		return start.build();
+	}
+
+	/** Adds a task to the start of a workflow, and returns the size of its tasks. */
+	private static long add(Workflow workflow, TaskEdit.Builder start, TaskEdit task, long earlierBytes) {
+		long bytes = earlierBytes + task.getSerializedSize();
+		if (bytes > RequestLimits.TRANSACTION_BYTES) {
+			throw new NotAppliedException(Reason.LIMIT_EXCEEDED,
+					("The %s was not started because its tasks exceed the limit of %s bytes. Store the data "
+							+ "elsewhere, and pass its ID to the tasks.")
+						.formatted(workflow, RequestLimits.TRANSACTION_BYTES),
+					null);
+		}
+		start.addEdits(task);
+		return bytes;
 	}
 
 	/** Converts a task of a workflow. */
