@@ -25,7 +25,13 @@ final class Slots {
 	/** How long a spare claim waits before it is left to other workers. */
 	private static final Duration WAIT_LIMIT = Duration.ofMillis(100);
 
-	private static final int SPARE_CLAIMS_PER_SLOT = 4;
+	/** A run that takes longer gains little from a spare claim. */
+	private static final Duration MAX_RUN_FOR_SPARES = Duration.ofMillis(10);
+
+	/** The time in which the runs should use up their spare claims. */
+	private static final Duration SUPPLY = Duration.ofMillis(30);
+
+	private static final int MAX_SPARES_PER_SLOT = 9;
 
 	private final Loop loop;
 
@@ -39,7 +45,7 @@ final class Slots {
 
 	private Loop.Task waitLimit = Loop.Task.DROPPED;
 
-	private boolean lastRunWasShort;
+	private int sparesPerSlot;
 
 	private boolean shares;
 
@@ -56,7 +62,7 @@ final class Slots {
 	Work.Capacity.Builder capacity(Handler handler) {
 		int runs = this.taken.size();
 		int free = Math.max(0, (handler.shares() ? 1 : handler.maxRuns()) - runs);
-		int spare = this.lastRunWasShort ? SPARE_CLAIMS_PER_SLOT * handler.maxRuns() - this.waiting.size() : 0;
+		int spare = this.sparesPerSlot * handler.maxRuns() - this.waiting.size();
 		return Work.Capacity.newBuilder()
 			.setFree(free)
 			.setShared(Math.max(0, handler.maxRuns() - runs - free))
@@ -82,7 +88,7 @@ final class Slots {
 
 	private void giveBackWaiting() {
 		if (!this.waiting.isEmpty()) {
-			this.lastRunWasShort = false;
+			this.sparesPerSlot = 0;
 			this.waiting.keySet().forEach(Run::giveBack);
 			this.waiting.clear();
 		}
@@ -95,7 +101,9 @@ final class Slots {
 			return;
 		}
 		long now = this.loop.clock().nanoTime();
-		this.lastRunWasShort = now - since < SHORT_RUN.toNanos();
+		long nanos = Math.max(1, now - since);
+		this.sparesPerSlot = (nanos < MAX_RUN_FOR_SPARES.toNanos())
+				? Math.clamp(SUPPLY.toNanos() / nanos, 0, MAX_SPARES_PER_SLOT) : 0;
 		if (!this.waiting.isEmpty()) {
 			Run next = this.waiting.keySet().iterator().next();
 			this.taken.put(next, now);

@@ -4,6 +4,7 @@ import java.time.Clock;
 import java.time.Duration;
 import java.util.concurrent.Future;
 import java.util.concurrent.ScheduledFuture;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.regex.Pattern;
 
 import com.google.errorprone.annotations.concurrent.GuardedBy;
@@ -23,7 +24,6 @@ import io.submarine.cluster.internal.task.TaskEngine;
 import io.submarine.cluster.job.ClusterScheduler;
 
 import org.springframework.scheduling.TaskScheduler;
-import org.springframework.scheduling.concurrent.ThreadPoolTaskScheduler;
 import org.springframework.scheduling.support.TaskUtils;
 
 /**
@@ -53,6 +53,9 @@ final class JobFactory {
 	private final TaskScheduler target;
 
 	private final RunThreads threads;
+
+	/** The number of runs in progress that the scheduler has not started. */
+	private final AtomicInteger spareRuns = new AtomicInteger();
 
 	@GuardedBy("this")
 	private @Nullable Future<?> keepAlive;
@@ -93,11 +96,9 @@ final class JobFactory {
 				this.threads.dispatcher((run) -> dispatch(run, work, registered ? registeredWait() : ANNOTATED_WAIT)));
 	}
 
-	/** Spares a backlog of jobs the wait for a scheduler whose threads are all busy. */
+	/** Spares a backlog of jobs the wait for a scheduler that has just been too busy. */
 	private Duration registeredWait() {
-		return (this.target instanceof ThreadPoolTaskScheduler pool
-				&& pool.getActiveCount() >= pool.getScheduledThreadPoolExecutor().getCorePoolSize()) ? Duration.ZERO
-						: REGISTERED_WAIT;
+		return (this.spareRuns.get() > 0) ? Duration.ZERO : REGISTERED_WAIT;
 	}
 
 	/**
@@ -113,13 +114,22 @@ final class JobFactory {
 			if (!run.awaitStart(wait)) {
 				// The future of a thread pool is the queued task itself. Running it
 				// applies the scheduler's TaskDecorator and ErrorHandler here too.
-				((queued instanceof Runnable decorated) ? decorated
-						: TaskUtils.decorateTaskWithErrorHandler(this.threads.decorate(task), null, true))
-					.run();
+				runOnSpareThread((queued instanceof Runnable decorated) ? decorated
+						: TaskUtils.decorateTaskWithErrorHandler(this.threads.decorate(task), null, true));
 			}
 		}
 		catch (InterruptedException ex) {
 			Thread.currentThread().interrupt();
+		}
+	}
+
+	private void runOnSpareThread(Runnable task) {
+		this.spareRuns.incrementAndGet();
+		try {
+			task.run();
+		}
+		finally {
+			this.spareRuns.decrementAndGet();
 		}
 	}
 
