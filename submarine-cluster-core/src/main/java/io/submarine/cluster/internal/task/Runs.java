@@ -270,8 +270,11 @@ final class Runs {
 		}
 		unlessEnded(run, STOP_LIMIT, () -> {
 			if (run.abandon() && isWorthLogging(run.task().getKey(), "overlap")) {
-				logger.warn("The run of {} has ignored the interrupt for {} s, so another run may overlap it",
-						TaskKeys.describe(run.task().getKey()), STOP_LIMIT.toSeconds());
+				logger.warn("The run of {} has ignored the interrupt for {} s, so another run may overlap it{}",
+						TaskKeys.describe(run.task().getKey()), STOP_LIMIT.toSeconds(),
+						keepsSlot(run)
+								? ". It uses a database connection, so it counts toward the handler's concurrency until it returns. Set a query timeout."
+								: "");
 			}
 		});
 		return true;
@@ -302,8 +305,12 @@ final class Runs {
 	 * An abandoned run keeps its slot while it has a connection, because each retry would
 	 * otherwise take another one.
 	 */
+	private static boolean keepsSlot(Run run) {
+		return !run.isJob() && run.usesConnection();
+	}
+
 	private void releaseSlot(Run run) {
-		if (run.isJob() || !run.usesConnection()) {
+		if (!keepsSlot(run)) {
 			slots(run).release(run);
 			return;
 		}
