@@ -7,6 +7,7 @@ import java.util.function.Supplier;
 
 import org.jspecify.annotations.Nullable;
 
+import io.submarine.cluster.internal.support.concurrent.BriefRuns;
 import io.submarine.cluster.internal.support.concurrent.IsolatedThreads;
 import io.submarine.cluster.internal.task.Run;
 
@@ -35,8 +36,8 @@ final class RunThreads {
 		boolean virtual = context.getEnvironment().getProperty("spring.threads.virtual.enabled", boolean.class, false);
 		ClassLoader loader = context.getBeanFactory().getBeanClassLoader();
 		this.threads = new IsolatedThreads("cluster-task", virtual, loader);
-		this.brief = (virtual || Runtime.getRuntime().availableProcessors() == 1) ? null : new BriefRuns(this.threads,
-				new IsolatedThreads("cluster-brief-task", true, loader), System::nanoTime);
+		this.brief = (virtual || Runtime.getRuntime().availableProcessors() == 1) ? null
+				: new BriefRuns(this.threads, new IsolatedThreads("cluster-brief-task", true, loader));
 		this.decorator = SingletonSupplier.of(() -> new CompositeTaskDecorator(decorators.orderedStream().toList()));
 	}
 

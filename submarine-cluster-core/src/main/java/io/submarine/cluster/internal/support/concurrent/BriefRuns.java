@@ -1,4 +1,4 @@
-package io.submarine.cluster.internal.integration.scheduling;
+package io.submarine.cluster.internal.support.concurrent;
 
 import java.time.Duration;
 import java.util.ArrayDeque;
@@ -21,7 +21,7 @@ import org.jspecify.annotations.Nullable;
  * run that turns out to be long cannot occupy all carrier threads. The runs behind it get
  * platform threads. Thread-safe.
  */
-final class BriefRuns {
+public final class BriefRuns {
 
 	/** About the time that it takes to start and end a platform thread. */
 	private static final long BRIEF_NANOS = Duration.ofMillis(1).toNanos() / 5;
@@ -52,6 +52,10 @@ final class BriefRuns {
 	@GuardedBy("this")
 	private boolean watched;
 
+	public BriefRuns(ThreadFactory platform, ThreadFactory virtual) {
+		this(platform, virtual, System::nanoTime);
+	}
+
 	BriefRuns(ThreadFactory platform, ThreadFactory virtual, LongSupplier nanos) {
 		this.platform = platform;
 		this.virtual = virtual;
@@ -65,7 +69,7 @@ final class BriefRuns {
 	 * Returns an executor for the runs of one handler, which uses platform threads unless
 	 * most of its recent runs were brief.
 	 */
-	Executor newExecutor() {
+	public Executor newExecutor() {
 		AtomicInteger credit = new AtomicInteger();
 		return (run) -> {
 			Runnable timed = () -> {

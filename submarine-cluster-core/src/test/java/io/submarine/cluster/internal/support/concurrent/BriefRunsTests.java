@@ -1,4 +1,4 @@
-package io.submarine.cluster.internal.integration.scheduling;
+package io.submarine.cluster.internal.support.concurrent;
 
 import java.time.Duration;
 import java.util.ArrayList;
