@@ -54,8 +54,9 @@ public record Scraping(SampleServers servers) {
 		List<String> empty = new ArrayList<>(Dashboard.expressions());
 		// These servers use a server list.
 		empty.removeIf((expression) -> expression.contains("submarine_cluster_database_"));
-		// The sample has no tasks.
+		// The sample has no tasks or workflows.
 		empty.removeIf((expression) -> expression.contains("submarine_cluster_tasks_"));
+		empty.removeIf((expression) -> expression.contains("submarine_cluster_workflows_"));
 		assertThat(empty).hasSizeGreaterThan(30);
 		await().atMost(LIMIT).untilAsserted(() -> {
 			empty.removeIf((expression) -> !prometheus.query(expression).isEmpty());
