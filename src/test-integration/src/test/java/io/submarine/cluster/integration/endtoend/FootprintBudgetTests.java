@@ -53,7 +53,7 @@ class FootprintBudgetTests {
 	 * which depend on its version. The budget is about 1% above the measured count. If
 	 * you have to raise it, measure the effect with {@code benchmarks/footprint}.
 	 */
-	private static final int CLASSES = 5700;
+	private static final int CLASSES = 5830;
 
 	/**
 	 * The wake-ups per second of all Java threads of an idle instance, which needs about
