@@ -69,8 +69,8 @@ public final class Workflow {
 	 * Sets the task that is enqueued when the workflow stops running without success,
 	 * because it has failed, or was canceled or deleted. That happens atomically, and
 	 * again only if a retry has revived the workflow. The task can read
-	 * {@link TaskContext#workflowId()} and the results so far, but belongs to no stage,
-	 * and does not affect the workflow's state.
+	 * {@link TaskContext#workflowId()} and, unless the workflow was deleted, its results.
+	 * It belongs to no stage, and does not affect the workflow's state.
 	 * @param task the task, whose delay starts when it is enqueued
 	 * @return the modified workflow
 	 */
