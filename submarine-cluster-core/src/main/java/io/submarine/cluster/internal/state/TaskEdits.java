@@ -104,7 +104,9 @@ final class TaskEdits {
 			return Outcome.MISSING;
 		}
 		else if (edit.getAction() == Action.CANCEL && TaskKeys.isStep(present)) {
-			return WorkflowEdits.cancel(draft, present.getPart().getWorkflow());
+			// The outbox has a second row, which is in order with those of the workflow.
+			return edit.getCommitted() ? Outcome.NO_EFFECT
+					: WorkflowEdits.cancel(draft, present.getPart().getWorkflow());
 		}
 		else if (edit.getAction() == Action.CANCEL) {
 			TaskControls.cancel(draft, present);

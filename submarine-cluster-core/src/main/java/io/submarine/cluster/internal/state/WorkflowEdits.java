@@ -78,9 +78,14 @@ final class WorkflowEdits {
 		}
 		return switch (edit.getAction()) {
 			case RETRY_WORKFLOW -> retry(draft, workflow);
-			case CANCEL_WORKFLOW -> cancel(draft, edit.getKey());
+			case CANCEL_WORKFLOW -> edit.getEditsList().stream().allMatch((task) -> isUnfinished(draft, workflow, task))
+					? cancel(draft, edit.getKey()) : Outcome.MISSING;
 			default -> delete(draft, workflow);
 		};
+	}
+
+	private static boolean isUnfinished(Draft draft, WorkflowIndex workflow, TaskEdit task) {
+		return draft.tasks.find(keyOf(workflow.stored(), task)) != null;
 	}
 
 	private static Outcome start(Draft draft, TaskEdit edit) {

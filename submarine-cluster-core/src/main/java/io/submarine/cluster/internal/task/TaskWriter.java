@@ -1,12 +1,12 @@
 package io.submarine.cluster.internal.task;
 
 import java.time.Duration;
-import java.util.ArrayList;
 import java.util.HashSet;
-import java.util.List;
 import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.ExecutionException;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
 
 import org.slf4j.Logger;
 
@@ -137,6 +137,10 @@ final class TaskWriter {
 					+ "(submarine.cluster.tasks.max-size). Wait for the workers, or cancel failed tasks.");
 		}
 		this.observed.store(edit.toBuilder().setCommitted(true).build(), rows::addTask);
+		if (edit.getAction() == TaskEdit.Action.CANCEL) {
+			// Only the rows of one key keep their order.
+			workflowCancellations(edit).forEach(rows::addTask);
+		}
 	}
 
 	/**
@@ -200,7 +204,10 @@ final class TaskWriter {
 	void awaitRows(TaskEdit edit) {
 		this.calls.client().startIfNew();
 		try {
-			this.calls.client().precedence().afterTasks(withWorkflows(edit)).get();
+			this.calls.client()
+				.precedence()
+				.afterTasks(Stream.concat(Stream.of(edit), workflowCancellations(edit)).toList())
+				.get();
 		}
 		catch (ExecutionException ex) {
 			Throwable cause = Objects.requireNonNull(ex.getCause());
@@ -213,17 +220,19 @@ final class TaskWriter {
 		}
 	}
 
-	/** Adds the workflows whose task an edit may name, because their IDs are a prefix. */
-	private List<TaskEdit> withWorkflows(TaskEdit edit) {
-		List<TaskEdit> edits = new ArrayList<>(List.of(edit));
+	/**
+	 * Returns an edit for each workflow whose task an edit may name, because its ID is a
+	 * prefix. It cancels that workflow if the task is unfinished.
+	 */
+	private Stream<TaskEdit> workflowCancellations(TaskEdit edit) {
 		String id = (TaskKeys.stores(edit) || TaskKeys.isWorkflow(edit)) ? "" : edit.getKey().getId();
-		for (int end = id.indexOf('/', 1); end > 0; end = id.indexOf('/', end + 1)) {
-			edits.add(TaskEdit.newBuilder()
+		return IntStream.range(1, id.length())
+			.filter((end) -> id.charAt(end) == '/')
+			.mapToObj((end) -> TaskEdit.newBuilder()
 				.setAction(TaskEdit.Action.CANCEL_WORKFLOW)
 				.setKey(TaskKeys.of(this.engine.settings().application(), id.substring(0, end)))
+				.addEdits(edit)
 				.build());
-		}
-		return edits;
 	}
 
 	private static NotAppliedException noEffect(Reason reason, TaskEdit edit, String why, Throwable cause) {

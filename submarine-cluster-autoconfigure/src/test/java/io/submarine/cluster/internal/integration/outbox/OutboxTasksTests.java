@@ -22,6 +22,7 @@ import io.submarine.cluster.task.ClusterWorkflows;
 import io.submarine.cluster.task.Task;
 import io.submarine.cluster.task.TaskInfo;
 import io.submarine.cluster.task.Workflow;
+import io.submarine.cluster.task.WorkflowInfo;
 import io.submarine.cluster.testing.InBothModes;
 import io.submarine.cluster.testing.Instances;
 
@@ -150,6 +151,27 @@ class OutboxTasksTests {
 		tasks.cancel("mail", "can/celed/a");
 		await().untilAsserted(
 				() -> assertThat(tasks.list("mail")).extracting(TaskInfo::id).containsExactly("found/a", "listed/a"));
+	}
+
+	@Test
+	void committedCancelOfAWorkflowsTaskKeepsItsOrderWithTheStartsOfThatWorkflow() {
+		ConfigurableApplicationContext context = startWithoutSweeps();
+		ClusterTasks tasks = context.getBean(ClusterTasks.class);
+		ClusterWorkflows workflows = context.getBean(ClusterWorkflows.class);
+		Workflow workflow = Workflow.of(Task.of("mail", "x").id("a"));
+		commitAndCrash(context, () -> {
+			tasks.cancel("mail", "later/a");
+			Stream.of("can/celed", "other").map(workflow::id).forEach(workflows::start);
+		});
+		transactions(context).executeWithoutResult((status) -> {
+			tasks.cancel("mail", "can/celed/a");
+			tasks.cancel("mail", "other/b");
+		});
+		workflows.start(workflow.id("later"));
+
+		assertThat(workflows.find("can/celed").orElseThrow().state()).isEqualTo(WorkflowInfo.State.CANCELED);
+		assertThat(tasks.find("mail", "later/a")).isPresent();
+		assertThat(tasks.find("mail", "other/a")).isPresent();
 	}
 
 	@Test
