@@ -82,6 +82,7 @@ class RecordedReleaseTests {
 		RecordedTables.insert(recorded.resolve("tables.json"), new DriverManagerDataSource(this.url));
 
 		start(deployment);
+		awaitRelay();
 		awaitMails("overdue", "paused");
 		assertRuns(Stream.concat(STORED_MAILS.stream(), MAILS_IN_THE_OUTBOX.stream()).toList());
 		assertThat(receivedEvents()).containsExactly("in the feed", "with a receipt 1", "with a receipt 2",
@@ -145,10 +146,18 @@ class RecordedReleaseTests {
 		this.shop = this.context.getBean(Shop.class);
 	}
 
-	/** Waits until the outbox is empty, and only the given mails are still stored. */
+	/**
+	 * Waits until the outbox is empty. H2 has no such table while it adds the columns of
+	 * this release, so the query waits until a recorded row has arrived.
+	 */
+	private void awaitRelay() {
+		await().until(() -> this.shop.runs.containsAll(MAILS_IN_THE_OUTBOX));
+		await().until(() -> jdbc().queryForList("SELECT kind FROM submarine_outbox", String.class), List::isEmpty);
+	}
+
+	/** Waits until only the given mails are still stored. */
 	private void awaitMails(String... remaining) {
 		await().untilAsserted(() -> {
-			assertThat(jdbc().queryForList("SELECT kind FROM submarine_outbox", String.class)).isEmpty();
 			assertThat(this.tasks.list("mail")).extracting(TaskInfo::id).containsExactly(remaining);
 			assertThat(task("mail", "overdue").history()).extracting(JobRun::outcome)
 				.containsExactly(JobRun.Outcome.SUCCEEDED);
