@@ -14,8 +14,8 @@ import io.submarine.cluster.ReadFailedException;
  * <p>
  * Inside a database transaction, {@link #enqueue}, {@link #put} and {@link #cancel} take
  * effect if and only if that transaction commits. So do the other changes if the
- * transaction has already changed the same task. Otherwise, they take effect immediately.
- * Reads do not see the changes of an open transaction.
+ * transaction has already changed the same task, or has started its workflow. Otherwise,
+ * they take effect immediately. Reads do not see the changes of an open transaction.
  * <p>
  * A call that names an ID or a group follows all changes that transactions of this
  * application have committed for them, on any instance. It fails if these changes cannot
@@ -54,7 +54,8 @@ public interface ClusterTasks {
 	/**
 	 * Deletes a task with its pause and history. A run that is in progress loses its lock
 	 * and is interrupted. Does nothing if the task does not exist. For the task of a
-	 * workflow, it cancels the workflow.
+	 * workflow, it cancels the workflow. If several tasks have this type and ID, it
+	 * cancels all of them.
 	 * @param type the type of the task
 	 * @param id the ID of the task
 	 */

@@ -1,11 +1,14 @@
 package io.submarine.cluster.internal.outbox;
 
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+
+import org.jspecify.annotations.Nullable;
 
 import io.submarine.cluster.internal.protocol.Operation;
 import io.submarine.cluster.internal.protocol.Publish;
@@ -34,6 +37,9 @@ public final class TransactionRows implements Frame.Participant {
 
 	private final Set<Long> tasks = new HashSet<>();
 
+	/** The workflows that this transaction starts, by the keys of their tasks. */
+	private final Map<Long, TaskKey> workflows = new HashMap<>();
+
 	TransactionRows(Outbox outbox, OutboxTable table) {
 		this.outbox = outbox;
 		this.table = table;
@@ -45,6 +51,10 @@ public final class TransactionRows implements Frame.Participant {
 		insert(keys, Operation.newBuilder().setTaskEdit(edit));
 		if (this.tasks.size() < MAX_TASKS) {
 			this.tasks.add(keys.task());
+		}
+		if (edit.getAction() == TaskEdit.Action.START_WORKFLOW && this.workflows.size() < MAX_TASKS) {
+			edit.getEditsList()
+				.forEach((task) -> this.workflows.put(this.outbox.keys.keyOf(task.getKey()), edit.getKey()));
 		}
 	}
 
@@ -69,6 +79,11 @@ public final class TransactionRows implements Frame.Participant {
 	/** Returns whether this transaction may have a row for a task. */
 	public boolean hasChanged(TaskKey task) {
 		return this.tasks.size() >= MAX_TASKS || this.tasks.contains(this.outbox.keys.keyOf(task));
+	}
+
+	/** Returns the workflow of a task, if this transaction starts it. */
+	public @Nullable TaskKey startedWorkflowOf(TaskKey task) {
+		return this.workflows.get(this.outbox.keys.keyOf(task));
 	}
 
 	/** Returns whether committed tasks of a type are known to wait for the quota. */

@@ -4,6 +4,7 @@ import java.util.ArrayList;
 import java.util.EnumSet;
 import java.util.List;
 import java.util.Objects;
+import java.util.stream.Stream;
 
 import io.submarine.cluster.internal.protocol.Failure.Rule;
 import io.submarine.cluster.internal.protocol.StoredTask;
@@ -103,13 +104,10 @@ final class TaskEdits {
 		else if (present == null) {
 			return Outcome.MISSING;
 		}
-		else if (edit.getAction() == Action.CANCEL && TaskKeys.isStep(present)) {
-			// The outbox has a second row, which is in order with those of the workflow.
-			return edit.getCommitted() ? Outcome.NO_EFFECT
-					: WorkflowEdits.cancel(draft, present.getPart().getWorkflow());
-		}
 		else if (edit.getAction() == Action.CANCEL) {
-			TaskControls.cancel(draft, present);
+			// A sequence number selects one of the tasks that share a type and an ID.
+			((edit.getSequence() != 0) ? Stream.of(present) : before.unfinished(edit.getKey()))
+				.forEach((task) -> cancel(draft, edit, task));
 		}
 		else if (!inBatch || !TaskControls.startsDisabledJob(present, edit.getAction())) {
 			TaskChanges.save(draft, TaskControls.control(draft, edit.getAction(), present.toBuilder()));
@@ -117,6 +115,16 @@ final class TaskEdits {
 		return (before.head().equals(draft.tasks.head())
 				&& Objects.equals(stored, draft.tasks.tasks().get((stored != null) ? stored.getKey() : edit.getKey())))
 						? Outcome.NO_EFFECT : Outcome.APPLIED;
+	}
+
+	private static void cancel(Draft draft, TaskEdit edit, StoredTask task) {
+		if (!TaskKeys.isStep(task)) {
+			TaskControls.cancel(draft, task);
+		}
+		// The outbox has a second row, which is in order with those of the workflow.
+		else if (!edit.getCommitted()) {
+			WorkflowEdits.cancel(draft, task.getPart().getWorkflow());
+		}
 	}
 
 	private static boolean isAsExpected(StoredTask task, TaskEdit edit) {

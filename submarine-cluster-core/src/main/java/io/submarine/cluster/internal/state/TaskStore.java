@@ -76,18 +76,21 @@ record TaskStore(TaskHead head, TreePMap<TaskKey, StoredTask> tasks, TreePMap<St
 		return this.queuedBytes + this.fair.usage().used(Quotas.maxTaskBytes(limits));
 	}
 
-	/**
-	 * Returns the task that a caller means, unless it was canceled or has succeeded. A
-	 * key without a number also finds a task that has one.
-	 */
+	/** Returns the first of the {@linkplain #unfinished unfinished} tasks with a key. */
 	@Nullable StoredTask find(TaskKey key) {
+		return unfinished(key).findFirst().orElse(null);
+	}
+
+	/**
+	 * Returns the tasks with a key that were not canceled and have not succeeded. A key
+	 * without a number also finds the tasks that have one.
+	 */
+	Stream<StoredTask> unfinished(TaskKey key) {
 		TaskKey last = (key.getNumber() == 0) ? key.toBuilder().setNumber(Long.MAX_VALUE).build() : key;
-		for (StoredTask task : this.tasks.subMap(key, true, last, true).values()) {
-			if (!task.getCanceled() && !task.getPart().getSucceeded()) {
-				return task;
-			}
-		}
-		return null;
+		return this.tasks.subMap(key, true, last, true)
+			.values()
+			.stream()
+			.filter((task) -> !task.getCanceled() && !task.getPart().getSucceeded());
 	}
 
 	/** Returns the task with the given key, which must exist. */

@@ -113,14 +113,20 @@ final class TaskWriter {
 
 	/**
 	 * Applies an edit directly, unless the caller's transaction has changed the same
-	 * task. A direct call would not find that task.
+	 * task, or starts its workflow. A direct call would not find that task.
 	 */
 	void control(TaskEdit edit, boolean transactional) {
 		Frame transaction = CurrentTransaction.frame();
 		TransactionRows rows = this.outboxes.current();
 		boolean changed = (rows != null) ? rows.hasChanged(edit.getKey()) : transaction != null
 				&& transaction.joined(this) instanceof Postponed postponed && postponed.tasks().contains(edit.getKey());
-		if (changed && transactional) {
+		TaskKey workflow = (rows != null && transactional) ? rows.startedWorkflowOf(edit.getKey()) : null;
+		if (rows != null && workflow != null) {
+			// Only the rows of one key keep their order.
+			TaskEdit.Builder batch = TaskEdit.newBuilder().setAction(TaskEdit.Action.BATCH).setKey(workflow);
+			addRow(rows, batch.addEdits(edit).build());
+		}
+		else if (changed && transactional) {
 			store(edit, true);
 		}
 		else {
@@ -174,7 +180,9 @@ final class TaskWriter {
 		if (!transaction.add(new AtCommit(this, edit, named), edit.getData().size())) {
 			throw notStored(Reason.LIMIT_EXCEEDED, edit, Frame.FULL);
 		}
-		transaction.join(this, () -> new Postponed(new HashSet<>())).tasks().add(edit.getKey());
+		Set<TaskKey> postponed = transaction.join(this, () -> new Postponed(new HashSet<>())).tasks();
+		postponed.add(edit.getKey());
+		edit.getEditsList().forEach((task) -> postponed.add(task.getKey()));
 	}
 
 	private static NotAppliedException notStored(Reason reason, TaskEdit edit, String cause) {

@@ -11,6 +11,8 @@ import javax.sql.DataSource;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 import io.submarine.cluster.Cluster;
 import io.submarine.cluster.NotAppliedException.Reason;
@@ -34,6 +36,7 @@ import org.springframework.jdbc.core.JdbcTemplate;
 import org.springframework.jdbc.datasource.DriverManagerDataSource;
 import org.springframework.jdbc.support.JdbcTransactionManager;
 import org.springframework.transaction.PlatformTransactionManager;
+import org.springframework.transaction.TransactionDefinition;
 import org.springframework.transaction.annotation.EnableTransactionManagement;
 import org.springframework.transaction.annotation.Transactional;
 import org.springframework.transaction.interceptor.TransactionAspectSupport;
@@ -172,6 +175,65 @@ class OutboxTasksTests {
 		assertThat(workflows.find("can/celed").orElseThrow().state()).isEqualTo(WorkflowInfo.State.CANCELED);
 		assertThat(tasks.find("mail", "later/a")).isPresent();
 		assertThat(tasks.find("mail", "other/a")).isPresent();
+	}
+
+	@ParameterizedTest
+	@ValueSource(booleans = { false, true })
+	void cancelReachesEveryTaskWithItsTypeAndId(boolean inTransaction) {
+		ConfigurableApplicationContext context = start();
+		ClusterTasks tasks = context.getBean(ClusterTasks.class);
+		ClusterWorkflows workflows = context.getBean(ClusterWorkflows.class);
+		Task mail = Task.of("mail", "x");
+		tasks.enqueue(mail.id("a/b/c"));
+		workflows.start(Workflow.of(mail.id("b/c")).id("a"));
+		workflows.start(Workflow.of(mail.id("c")).id("a/b"));
+		TransactionTemplate transactions = transactions(context);
+		transactions.setPropagationBehavior(
+				inTransaction ? TransactionDefinition.PROPAGATION_REQUIRED : TransactionDefinition.PROPAGATION_NEVER);
+		transactions.executeWithoutResult((status) -> tasks.cancel("mail", "a/b/c"));
+
+		assertThat(tasks.find("mail", "a/b/c")).isEmpty();
+		assertThat(Stream.of("a", "a/b").map((id) -> workflows.find(id).orElseThrow().state()))
+			.containsOnly(WorkflowInfo.State.CANCELED);
+	}
+
+	@ParameterizedTest
+	@ValueSource(booleans = { false, true })
+	void controlOfATaskFollowsTheStartOfItsWorkflowInTheSameTransaction(boolean readOnly) {
+		ConfigurableApplicationContext context = start();
+		ClusterTasks tasks = context.getBean(ClusterTasks.class);
+		Task mail = Task.of("mail", "x");
+		tasks.enqueue(mail.id("order/unrelated"));
+		TransactionTemplate transactions = transactions(context);
+		transactions.setReadOnly(readOnly);
+		transactions.executeWithoutResult((status) -> {
+			context.getBean(ClusterWorkflows.class).start(Workflow.of(mail.id("a")).then(mail.id("b")).id("order"));
+			Stream.of("order/a", "order/b", "order/unrelated").forEach((id) -> tasks.pause("mail", id));
+			tasks.resume("mail", "order/a");
+			assertThat(tasks.find("mail", "order/unrelated").orElseThrow().state()).isEqualTo(TaskInfo.State.PAUSED);
+		});
+
+		assertThat(Stream.of("order/a", "order/b").map((id) -> tasks.find("mail", id).orElseThrow().state()))
+			.containsExactly(TaskInfo.State.WAITING, TaskInfo.State.PAUSED);
+	}
+
+	@Test
+	void controlOfATaskWaitsWithItsWorkflowForTheQuota() {
+		ConfigurableApplicationContext context = this.instances.start(OutboxTests.Application.class, "url=" + this.url,
+				"submarine.cluster.tasks.max-size=1MB");
+		ClusterTasks tasks = context.getBean(ClusterTasks.class);
+		ClusterWorkflows workflows = context.getBean(ClusterWorkflows.class);
+		Workflow large = Workflow.of(Task.of("mail", new byte[900_000]).id("a"));
+		workflows.start(large.id("first"));
+		transactions(context).executeWithoutResult((status) -> {
+			workflows.start(large.id("second"));
+			tasks.pause("mail", "second/a");
+		});
+		assertThatExceptionOfType(ReadFailedException.class).isThrownBy(() -> workflows.find("second"));
+		workflows.delete("first");
+
+		await().until(() -> OutboxTests.rows(this.url) == 0);
+		assertThat(tasks.find("mail", "second/a").orElseThrow().state()).isEqualTo(TaskInfo.State.PAUSED);
 	}
 
 	@Test
