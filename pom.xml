@@ -395,15 +395,13 @@
 								<banDuplicatePomDependencyVersions/>
 								<requireUpperBoundDeps>
 									<excludes>
-										<!-- Boot manages it lower than gRPC asks for, and Boot's is what applications get. -->
-										<exclude>com.google.code.gson:gson</exclude>
-										<!-- Spring Boot also manages older versions than Spring Session and Liquibase declare. -->
+										<!-- Spring Boot manages older versions than Spring Session and Liquibase declare. -->
 										<exclude>commons-logging:commons-logging</exclude>
 										<exclude>org.apache.commons:commons-lang3</exclude>
 									</excludes>
 								</requireUpperBoundDeps>
 								<bannedDependencies>
-									<message>The cluster port speaks gRPC with protobuf and nothing else, and no jar may have native code or differ by platform.</message>
+									<message>The cluster port carries only protobuf messages, and no jar may have native code or differ by platform.</message>
 									<excludes>
 										<exclude>com.alipay.sofa:bolt</exclude>
 										<exclude>com.alipay.sofa:hessian</exclude>

@@ -427,7 +427,7 @@
 			<artifactId>shedlock-spring</artifactId>
 			<scope>test</scope>
 		</dependency>
-		<!-- With Logback, a blocked appender cannot block JRaft, gRPC, Netty or Hikari on our threads. -->
+		<!-- With Logback, a blocked appender cannot block JRaft, Netty or Hikari on our threads. -->
 		<dependency>
 			<groupId>ch.qos.logback</groupId>
 			<artifactId>logback-classic</artifactId>
@@ -466,12 +466,10 @@
 					<ignoredUsedUndeclaredDependencies>
 						<dependency>com.fasterxml.jackson.core:jackson-annotations</dependency>
 						<dependency>io.dropwizard.metrics:metrics-core</dependency>
-						<dependency>io.grpc:grpc-api</dependency>
 					</ignoredUsedUndeclaredDependencies>
 					<ignoredNonTestScopedDependencies>
 						<dependency>com.fasterxml.jackson.core:jackson-annotations</dependency>
 						<dependency>io.dropwizard.metrics:metrics-core</dependency>
-						<dependency>io.grpc:grpc-api</dependency>
 						<!-- The compiler needs the superclass of WebSocketHandlerMapping, which the bytecode does not name. -->
 						<dependency>org.springframework:spring-webmvc</dependency>
 					</ignoredNonTestScopedDependencies>

@@ -80,8 +80,8 @@
 			<scope>test</scope>
 		</dependency>
 		<dependency>
-			<groupId>io.grpc</groupId>
-			<artifactId>grpc-api</artifactId>
+			<groupId>io.netty</groupId>
+			<artifactId>netty-transport</artifactId>
 			<scope>test</scope>
 		</dependency>
 		<dependency>

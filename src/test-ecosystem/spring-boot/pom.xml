@@ -127,7 +127,7 @@
 
 	<profiles>
 		<profile>
-			<!-- The oldest Spring Boot version is tested together with the oldest supported versions of protobuf and gRPC. -->
+			<!-- The oldest Spring Boot version is tested together with the oldest supported version of protobuf. -->
 			<id>oldest-libraries</id>
 			<activation>
 				<property>
@@ -141,13 +141,6 @@
 						<groupId>com.google.protobuf</groupId>
 						<artifactId>protobuf-java</artifactId>
 						<version>${oldest-protobuf.version}</version>
-					</dependency>
-					<dependency>
-						<groupId>io.grpc</groupId>
-						<artifactId>grpc-bom</artifactId>
-						<version>1.75.0</version>
-						<scope>import</scope>
-						<type>pom</type>
 					</dependency>
 				</dependencies>
 			</dependencyManagement>

@@ -149,7 +149,7 @@ record EngineSettings(ClusterName name, ProcessRole role, ClusterProperties prop
 				(int) upTo(MAX_CONNECTIONS, "server.max-connections-per-address",
 						this.properties.server().maxConnectionsPerAddress()),
 				(int) upTo(MAX_CONNECTIONS, "server.max-connections", this.properties.server().maxConnections())),
-				LinkSettings.DEFAULT, TestHooks.of(this.context).decorate(security), List.of(),
+				LinkSettings.DEFAULT, TestHooks.of(this.context).decorate(security),
 				this.properties.environment()));
 	}
 

@@ -185,7 +185,7 @@ final class ArchitectureRules {
 	ArchRule stateIsPure() {
 		return noClasses().that(this.layers.in("internal.state"))
 			.should()
-			.dependOnClassesThat(resideInAnyPackage("com.alipay..", "org.springframework..", "io.grpc..", "io.netty..",
+			.dependOnClassesThat(resideInAnyPackage("com.alipay..", "org.springframework..", "io.netty..",
 					"java.nio.file..", "java.net..", "..concurrent.."))
 			.orShould()
 			.dependOnClassesThat(resideInAnyPackage("java.time..").and(not(equivalentTo(Duration.class))))
@@ -353,12 +353,12 @@ final class ArchitectureRules {
 					+ " go through the interfaces of internal.protocol");
 	}
 
-	ArchRule grpcStaysInTheTransport() {
+	ArchRule nettyStaysInTheTransport() {
 		return noClasses().that(not(inWiring()))
-			.and(not(this.layers.in("internal.transport", "internal.transport.guard", "internal.transport.raft",
+			.and(not(this.layers.in("internal.transport", "internal.transport.frame", "internal.transport.guard", "internal.transport.raft",
 					"internal.security")))
 			.should()
-			.dependOnClassesThat(resideInAnyPackage("io.grpc..", "io.netty.."))
+			.dependOnClassesThat(resideInAnyPackage("io.netty.."))
 			.because("only the transport knows what carries the messages; go through Connector and ClusterService of"
 					+ " internal.protocol");
 	}

@@ -61,7 +61,7 @@ class ArchitectureTests {
 		ArchitectureRules rules = new ArchitectureRules(BASE);
 		return Stream.of(rules.layersLookDownOnly(), rules.packagesHaveNoCycles(), rules.packagesAreNullMarked(),
 				rules.partsAreGiven(), rules.stateIsPure(), rules.clientReadsNoWallClock(), rules.bootIsWiringOnly(),
-				rules.engineDoesNotKnowSpring(), rules.raftStaysInTheServer(), rules.grpcStaysInTheTransport(),
+				rules.engineDoesNotKnowSpring(), rules.raftStaysInTheServer(), rules.nettyStaysInTheTransport(),
 				rules.apiHidesTheEngine(), rules.noThreadIsSharedWithTheApplication(),
 				rules.clocksAndThreadsStayInOnePackage(), rules.stateUsesOnlyTheProtocol(),
 				rules.serverClassesHaveNoCycles(), rules.sqlLogClassesHaveNoCycles(), rules.lockClassesHaveNoCycles(),
@@ -223,7 +223,7 @@ class ArchitectureTests {
 
 		}
 		assertThat(callers(LIBRARY, CHANGES_JVM)).containsOnly("ClusterEnvironmentPostProcessor",
-				"DefaultLogLevelsListener", "DependencyLogFilter", "GrpcLogFilter", "LockFile", "RaftEnvironment",
+				"DefaultLogLevelsListener", "DependencyLogFilter", "LockFile", "RaftEnvironment",
 				"RaftNode", "ServerNameResolver");
 		assertThat(callers(new ClassFileImporter().importClasses(ChangesTheJvm.class), CHANGES_JVM)).hasSize(3);
 	}
@@ -281,7 +281,7 @@ class ArchitectureTests {
 				arguments(rules.bootIsWiringOnly(), "KnowsBoot"),
 				arguments(rules.engineDoesNotKnowSpring(), "KnowsBoot"),
 				arguments(rules.raftStaysInTheServer(), "KnowsRaft"),
-				arguments(rules.grpcStaysInTheTransport(), "KnowsGrpc"),
+				arguments(rules.nettyStaysInTheTransport(), "KnowsNetty"),
 				arguments(rules.apiHidesTheEngine(), "shown() shows"),
 				arguments(rules.clocksAndThreadsStayInOnePackage(), "ReadsClock"),
 				arguments(rules.clocksAndThreadsStayInOnePackage(), "StartsThread"),

@@ -20,7 +20,7 @@ final class ForeignCall {
 	static ArchRule logging() {
 		return confine(
 				"(LoggerFactory|logging\\.Logger|System)\\.getLogger\\(|LogFactory\\.|System\\.(out|err)$|printStackTrace\\(\\)",
-				"a log appender can block; use Loggers.get", "Loggers|LogQueue|GrpcLogFilter|RaftEnvironment");
+				"a log appender can block; use Loggers.get", "Loggers|LogQueue|RaftEnvironment");
 	}
 
 	static ArchRule meters() {

@@ -52,7 +52,7 @@ final class Links extends TestHooks {
 		finally {
 			this.statements.writeLock().unlock();
 		}
-		// Closing the channel itself would let HTTP/2 finish its open streams first.
+		// Closing the channel itself would let TLS send its queued data first.
 		for (ChannelHandlerContext socket : this.sockets) {
 			var _ = socket.close().awaitUninterruptibly();
 		}

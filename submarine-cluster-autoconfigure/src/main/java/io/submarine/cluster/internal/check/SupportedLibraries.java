@@ -2,18 +2,10 @@ package io.submarine.cluster.internal.check;
 
 import java.io.IOException;
 import java.io.UncheckedIOException;
-import java.net.JarURLConnection;
 import java.net.URL;
 import java.nio.charset.StandardCharsets;
-import java.util.HashSet;
 import java.util.Map;
-import java.util.Set;
-import java.util.TreeMap;
 import java.util.concurrent.Callable;
-import java.util.jar.Attributes;
-import java.util.jar.Manifest;
-import java.util.regex.Matcher;
-import java.util.regex.Pattern;
 
 import io.submarine.cluster.ClusterStartException;
 import io.submarine.cluster.internal.protocol.Command;
@@ -24,33 +16,24 @@ import org.jspecify.annotations.Nullable;
 import org.springframework.boot.SpringBootVersion;
 import org.springframework.core.NativeDetector;
 import org.springframework.core.io.UrlResource;
-import org.springframework.util.ClassUtils;
 
 /**
- * Checks at startup that the versions of Spring Boot, Netty, gRPC and Protocol Buffers
+ * Checks at startup that the versions of Spring Boot, Netty and Protocol Buffers
  * are supported. The application's dependency management determines these versions.
  * Without this check, an incompatible version would fail later on a background thread,
- * typically with a {@link NoSuchMethodError}. The classes of gRPC and Netty are looked up
+ * typically with a {@link NoSuchMethodError}. The classes of Netty are looked up
  * as resources, because a single instance does not load them.
  */
 public final class SupportedLibraries {
-
-	private static final int OLDEST_GRPC = 75;
-
-	private static final Map<String, String> GRPC_MODULES = Map.of("grpc-api", "io.grpc.Status", "grpc-core",
-			"io.grpc.internal.GrpcUtil", "grpc-netty", "io.grpc.netty.NegotiationType");
 
 	/**
 	 * The required provider of each service for which several jars contain a service
 	 * file. A build that merges the jars can keep only one of those files by mistake.
 	 */
-	static final Map<String, String> PROVIDERS = Map.of("io.grpc.LoadBalancerProvider",
-			"io.grpc.internal.PickFirstLoadBalancerProvider", "com.alipay.sofa.jraft.rpc.RaftRpcFactory",
-			"io.submarine.cluster.internal.transport.raft.GrpcRaftRpcFactory",
+	static final Map<String, String> PROVIDERS = Map.of( "com.alipay.sofa.jraft.rpc.RaftRpcFactory",
+			"io.submarine.cluster.internal.transport.raft.PortRpcFactory",
 			"com.alipay.sofa.jraft.util.timer.RaftTimerFactory",
 			"io.submarine.cluster.internal.server.raft.ElectionTimer$Factory");
-
-	private static final Pattern VERSION = Pattern.compile("(\\d+)\\.(\\d+).*");
 
 	private static final ClassLoader LOADER = SupportedLibraries.class.getClassLoader();
 
@@ -73,12 +56,7 @@ public final class SupportedLibraries {
 		}
 		checkBoot(SpringBootVersion.getVersion());
 		checkNetty(LOADER);
-		Map<String, String> grpcVersions = grpcVersions();
-		checkGrpc(grpcVersions);
-		if (grpcVersions.isEmpty()) {
-			// The jars have been merged.
-			checkServiceFiles(LOADER);
-		}
+		checkServiceFiles(LOADER);
 		// Use a lambda instead of a method reference. A method reference would link the
 		// class here, outside the error handling in checkProtobuf.
 		checkProtobuf(() -> Messages.own());
@@ -109,61 +87,6 @@ public final class SupportedLibraries {
 					"Submarine Cluster requires Netty 4.2, but the application uses an older version.",
 					"Use the version of io.netty:netty-bom that Spring Boot manages.");
 		}
-	}
-
-	/**
-	 * Returns the version of each gRPC module. The result is empty if the modules have
-	 * been repackaged into a single jar, because the manifest of that jar does not
-	 * contain the gRPC version.
-	 */
-	static Map<String, String> grpcVersions() {
-		Map<String, String> versions = new TreeMap<>();
-		Set<String> jars = new HashSet<>();
-		GRPC_MODULES.forEach((module, className) -> {
-			String file = ClassUtils.convertClassNameToResourcePath(className) + ClassUtils.CLASS_FILE_SUFFIX;
-			URL location = LOADER.getResource(file);
-			jars.add((location != null) ? location.toString().replace(file, "") : module);
-			String version = (location != null) ? versionOfJar(location) : "missing";
-			if (version != null) {
-				versions.put(module, version);
-			}
-		});
-		return (jars.size() > 1) ? versions : Map.of();
-	}
-
-	private static @Nullable String versionOfJar(URL entry) {
-		try {
-			Manifest manifest = (entry.openConnection() instanceof JarURLConnection jar) ? jar.getManifest() : null;
-			return (manifest != null) ? manifest.getMainAttributes().getValue(Attributes.Name.IMPLEMENTATION_VERSION)
-					: null;
-		}
-		catch (IOException ex) {
-			throw new UncheckedIOException("Cannot read the manifest of the jar that contains " + entry, ex);
-		}
-	}
-
-	/**
-	 * Checks that all gRPC modules have the same, sufficiently recent minor version. The
-	 * modules use each other's internal classes, so mixed versions can fail.
-	 */
-	static void checkGrpc(Map<String, String> versions) {
-		int[] minors = versions.values()
-			.stream()
-			.map(VERSION::matcher)
-			.mapToInt(SupportedLibraries::minor)
-			.distinct()
-			.toArray();
-		if (minors.length > 1 || (minors.length == 1 && minors[0] < OLDEST_GRPC)) {
-			throw new ClusterStartException(
-					("Submarine Cluster requires all gRPC modules to have the same version, 1.%s or later, "
-							+ "but the application uses %s.")
-						.formatted(OLDEST_GRPC, versions),
-					"Import a single version of io.grpc:grpc-bom in your application's dependency management.");
-		}
-	}
-
-	private static int minor(Matcher version) {
-		return (version.matches() && version.group(1).equals("1")) ? Integer.parseInt(version.group(2)) : 0;
 	}
 
 	static void checkServiceFiles(ClassLoader loader) {

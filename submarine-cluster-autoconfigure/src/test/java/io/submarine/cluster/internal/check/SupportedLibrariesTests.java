@@ -15,7 +15,6 @@ import org.junit.jupiter.api.io.TempDir;
 import org.springframework.boot.test.context.FilteredClassLoader;
 import org.springframework.core.io.ClassPathResource;
 
-import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
 import static org.assertj.core.api.Assertions.assertThatNoException;
 
@@ -36,30 +35,15 @@ class SupportedLibrariesTests {
 	}
 
 	@Test
-	void mismatchedOrOutdatedGrpcModulesAreRejected() {
-		assertRefused(() -> SupportedLibraries.checkGrpc(Map.of("grpc-core", "1.75.0", "grpc-netty", "1.84.1")),
-				"grpc-core=1.75.0");
-		assertRefused(() -> SupportedLibraries.checkGrpc(Map.of("grpc-core", "1.74.0")), "1.75 or later");
-		assertThatNoException()
-			.isThrownBy(() -> SupportedLibraries.checkGrpc(Map.of("grpc-core", "1.84.0", "grpc-netty", "1.84.1")));
-	}
-
-	@Test
-	void versionsOfGrpcAreReadFromItsJars() {
-		assertThat(SupportedLibraries.grpcVersions()).containsOnlyKeys("grpc-api", "grpc-core", "grpc-netty")
-			.allSatisfy((module, version) -> assertThat(version).startsWith("1."));
-	}
-
-	@Test
 	void mergedJarThatHasLostAServiceProviderIsRejected(@TempDir Path merged) throws IOException {
 		Path services = Files.createDirectories(merged.resolve("META-INF/services"));
 		for (Map.Entry<String, String> service : SupportedLibraries.PROVIDERS.entrySet()) {
 			Files.writeString(services.resolve(service.getKey()), service.getValue());
 		}
-		Files.writeString(services.resolve("io.grpc.LoadBalancerProvider"), "io.grpc.util.OtherProvider");
+		Files.writeString(services.resolve("com.alipay.sofa.jraft.rpc.RaftRpcFactory"), "com.example.OtherProvider");
 		try (URLClassLoader loader = new URLClassLoader(new URL[] { merged.toUri().toURL() }, null)) {
 			assertRefused(() -> SupportedLibraries.checkServiceFiles(loader),
-					"no file META-INF/services/io.grpc.LoadBalancerProvider on the class path lists");
+					"no file META-INF/services/com.alipay.sofa.jraft.rpc.RaftRpcFactory on the class path lists");
 		}
 		assertThatNoException().isThrownBy(() -> SupportedLibraries.checkServiceFiles(getClass().getClassLoader()));
 	}

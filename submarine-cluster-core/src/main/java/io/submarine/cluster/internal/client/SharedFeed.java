@@ -50,8 +50,8 @@ final class SharedFeed {
 	private static final long NEAR = 1000;
 
 	/**
-	 * The average time between two streams to a remote server. Each stream ends with a
-	 * reset, and a server closes a connection that resets 500 streams in ten seconds.
+	 * The average time between two streams to a remote server. Each stream is canceled in
+	 * the end, and a server closes a connection that cancels 500 streams in ten seconds.
 	 */
 	private static final long PACE = Duration.ofMillis(40).toNanos();
 

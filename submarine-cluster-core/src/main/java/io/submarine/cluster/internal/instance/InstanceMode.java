@@ -17,7 +17,7 @@ import io.submarine.cluster.internal.stats.DatabaseView;
 import io.submarine.cluster.internal.stats.MonitoredServer;
 import io.submarine.cluster.internal.support.concurrent.DaemonThreads;
 import io.submarine.cluster.internal.support.concurrent.Scheduler;
-import io.submarine.cluster.internal.transport.GrpcConnector;
+import io.submarine.cluster.internal.transport.NetworkConnector;
 import io.submarine.cluster.internal.transport.TransportSettings;
 import org.jspecify.annotations.Nullable;
 
@@ -46,7 +46,7 @@ public record InstanceMode(@Nullable MonitoredServer server, @Nullable JRaftClus
 	public static InstanceMode withServerList(@Nullable ServerSettings settings, TransportSettings transport) {
 		JRaftClusterServer server = (settings != null) ? new JRaftClusterServer(settings, transport) : null;
 		return new InstanceMode(server, server, null,
-				(client) -> new GrpcConnector(client.cluster(), client.memberName(), transport),
+				(client) -> new NetworkConnector(client.cluster(), client.memberName(), transport),
 				(start) -> DaemonThreads.create("submarine-cluster-start", start).start(),
 				(role) -> (server != null)
 						? describe(role, server.address()) + ". The data directory is " + server.dataDirectory() + "."

@@ -21,7 +21,7 @@ public interface AuthenticationContext {
 	/**
 	 * Reports that the caller has been authenticated.
 	 * @param identities a predicate that tests whether the caller may use a given
-	 * identity in its calls
+	 * identity in its greeting
 	 */
 	void authenticated(Predicate<Identity> identities);
 

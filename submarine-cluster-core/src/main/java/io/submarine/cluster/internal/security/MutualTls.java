@@ -84,8 +84,7 @@ public final class MutualTls implements ConnectionSecurity {
 		this.accepted = this.servers.with(others);
 		this.ofServers.forEach((channel, certificate) -> {
 			if (!this.accepted.has(certificate)) {
-				// Close the connection at the TLS handler. The HTTP/2 handler would wait
-				// for all streams to finish first.
+				// Bypass TLS, which would wait until the peer has read its alert.
 				ChannelHandlerContext tls = channel.pipeline().context(SslHandler.class);
 				if (tls != null) {
 					var _ = tls.close();

@@ -20,9 +20,6 @@ import io.netty.buffer.ByteBuf;
 import io.netty.buffer.Unpooled;
 import io.netty.channel.Channel;
 import io.netty.channel.ChannelHandlerContext;
-import io.netty.channel.ChannelOutboundHandlerAdapter;
-import io.netty.channel.ChannelPromise;
-import io.netty.channel.PendingWriteQueue;
 import io.netty.handler.codec.ByteToMessageDecoder;
 import io.netty.handler.codec.DecoderException;
 import io.netty.handler.ssl.SslHandler;
@@ -109,8 +106,7 @@ public final class SharedSecret implements ConnectionSecurity {
 	public void accept(Channel channel, AuthenticationContext connection) {
 		Executor computations = HandshakeQueue.INCOMING.executorFor(channel);
 		SslHandler encryption = encryption(false, computations);
-		channel.pipeline()
-			.addFirst(encryption, new ServerHandler(encryption, computations, connection), new DelayedWrites());
+		channel.pipeline().addFirst(encryption, new ServerHandler(encryption, computations, connection));
 	}
 
 	@Override
@@ -308,7 +304,7 @@ public final class SharedSecret implements ConnectionSecurity {
 	/**
 	 * Handles the handshake on the connecting side. Subsequent handlers do not see the
 	 * connection as active until the server has proved that it knows the secret, so no
-	 * gRPC data is sent or decoded before then.
+	 * frame is sent or decoded before then.
 	 */
 	private final class ClientHandler extends HandshakeHandler {
 
@@ -395,7 +391,7 @@ public final class SharedSecret implements ConnectionSecurity {
 
 		/**
 		 * Passes the failure to the subsequent handlers and then closes the connection,
-		 * so that gRPC can report the actual cause.
+		 * so that they can report the actual cause.
 		 */
 		private void close(ChannelHandlerContext context, IOException reason) {
 			if (!this.ended) {
@@ -452,8 +448,7 @@ public final class SharedSecret implements ConnectionSecurity {
 				return;
 			}
 			this.connection.authenticated(client::equals);
-			var _ = context.write(Unpooled.wrappedBuffer(new byte[] { ACCEPTED }, own));
-			context.pipeline().remove(DelayedWrites.class);
+			send(context, new byte[] { ACCEPTED }, own);
 			context.pipeline().remove(this);
 		}
 
@@ -466,44 +461,7 @@ public final class SharedSecret implements ConnectionSecurity {
 			this.ended = true;
 			this.connection.rejected(reason);
 			send(context, new byte[] { answer });
-			// Close the connection from this handler to bypass the subsequent handlers,
-			// which would wait for a response from the peer.
 			var _ = context.close();
-		}
-
-	}
-
-	/**
-	 * Buffers outgoing data until this handler is removed after a successful handshake.
-	 * gRPC writes its HTTP/2 settings as soon as a connection is accepted, and they must
-	 * not be sent before the caller is authenticated.
-	 */
-	private static final class DelayedWrites extends ChannelOutboundHandlerAdapter {
-
-		private @Nullable PendingWriteQueue delayed;
-
-		@Override
-		public void handlerAdded(ChannelHandlerContext context) {
-			this.delayed = new PendingWriteQueue(context);
-		}
-
-		@Override
-		public void write(ChannelHandlerContext context, Object message, ChannelPromise promise) {
-			if (this.delayed != null) {
-				this.delayed.add(message, promise);
-			}
-		}
-
-		@Override
-		public void flush(ChannelHandlerContext context) {
-		}
-
-		@Override
-		public void handlerRemoved(ChannelHandlerContext context) {
-			if (this.delayed != null) {
-				var _ = this.delayed.removeAndWriteAll();
-				context.flush();
-			}
 		}
 
 	}

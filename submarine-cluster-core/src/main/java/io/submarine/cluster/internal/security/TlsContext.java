@@ -18,8 +18,6 @@ import io.submarine.cluster.ServerAddress;
  */
 public record TlsContext(SSLContext context, List<String> protocols, List<String> ciphers) {
 
-	private static final String[] HTTP2 = { "h2" };
-
 	/**
 	 * Copies the lists and limits the lifetime of TLS sessions to one second. Session
 	 * resumption is restricted because a peer that resumes a session does not present its
@@ -63,7 +61,6 @@ public record TlsContext(SSLContext context, List<String> protocols, List<String
 		if (!this.ciphers.isEmpty()) {
 			parameters.setCipherSuites(this.ciphers.toArray(String[]::new));
 		}
-		parameters.setApplicationProtocols(HTTP2);
 		// The unauthenticated peer chooses the group, so the most expensive ones are left
 		// out. TLS 1.2 needs the curves that the user's certificates may use.
 		parameters.setNamedGroups(new String[] { "x25519", "secp256r1", "secp384r1", "secp521r1" });

@@ -10,18 +10,15 @@ import java.nio.channels.ServerSocketChannel;
 import java.util.Collection;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
-import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.Executor;
 import java.util.function.Consumer;
 import java.util.stream.Collectors;
 
-import io.grpc.ServerServiceDefinition;
-import io.grpc.netty.NettyServerBuilder;
 import io.netty.buffer.ByteBufAllocator;
-import io.netty.buffer.PooledByteBufAllocator;
 import io.netty.channel.DefaultChannelId;
 import io.netty.channel.DefaultChannelPipeline;
 import io.netty.channel.EventLoop;
@@ -37,14 +34,17 @@ import io.submarine.cluster.internal.stats.ServerStats;
 import io.submarine.cluster.internal.support.concurrent.DaemonThreads;
 import io.submarine.cluster.internal.support.concurrent.LogLimiter;
 import io.submarine.cluster.internal.support.concurrent.Loggers;
-import io.submarine.cluster.internal.transport.guard.PortGuard;
+import io.submarine.cluster.internal.transport.frame.DisconnectException;
+import io.submarine.cluster.internal.transport.frame.Frame;
+import io.submarine.cluster.internal.transport.guard.GreetingRules;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 
 import com.google.common.base.Throwables;
+import com.google.protobuf.MessageLite;
 
 /**
- * The gRPC endpoint on which a server accepts connections from clients and from the other
+ * The endpoint on which a server accepts connections from clients and from the other
  * servers of the cluster. The port binds only to the configured address. This class is
  * thread-safe.
  * <p>
@@ -69,7 +69,9 @@ public final class ClusterPort implements AutoCloseable {
 
 	private final EventLoops loops = new EventLoops();
 
-	private final List<Service> services = new CopyOnWriteArrayList<>();
+	private volatile @Nullable ClusterService clientService;
+
+	private volatile @Nullable PeerService peerService;
 
 	/**
 	 * The open outgoing connections. The set is also the lock that orders
@@ -79,7 +81,8 @@ public final class ClusterPort implements AutoCloseable {
 	 */
 	private final Set<Connection> outgoing = ConcurrentHashMap.newKeySet();
 
-	private final List<Runnable> closing = new CopyOnWriteArrayList<>();
+	private volatile Runnable onClose = () -> {
+	};
 
 	/**
 	 * The address at which other instances reach this server. Empty until
@@ -99,7 +102,7 @@ public final class ClusterPort implements AutoCloseable {
 	/** Is incomplete while a thread uses {@link #firstConnection}. */
 	private CompletableFuture<Boolean> waitEnded = CompletableFuture.completedFuture(true);
 
-	private volatile @Nullable GrpcServer server;
+	private volatile @Nullable PortServer server;
 
 	private volatile boolean closed;
 
@@ -117,15 +120,15 @@ public final class ClusterPort implements AutoCloseable {
 	}
 
 	/**
-	 * Returns the Netty and gRPC classes that take longest to initialize, so that they
-	 * can be preloaded during startup.
+	 * Returns the Netty classes that take longest to initialize, so that they can be
+	 * preloaded during startup.
 	 * @return public classes that every port needs, in the order in which they are first
 	 * used
 	 */
 	public static List<Class<?>> slowClasses() {
 		return List.of(GlobalEventExecutor.class, NioIoHandler.class, SingleThreadIoEventLoop.class,
-				NettyServerBuilder.class, PooledByteBufAllocator.class, NioServerSocketChannel.class,
-				DefaultChannelId.class, DefaultChannelPipeline.class, ByteBufAllocator.class);
+				NioServerSocketChannel.class, DefaultChannelId.class, DefaultChannelPipeline.class,
+				ByteBufAllocator.class);
 	}
 
 	/**
@@ -133,18 +136,18 @@ public final class ClusterPort implements AutoCloseable {
 	 * @param service the service that handles client requests
 	 */
 	public void serve(ClusterService service) {
-		this.services.add((registry) -> registry.accept(ClusterMethods.definition(service)));
+		this.clientService = service;
 	}
 
 	/**
-	 * Registers a service that only the other servers may call. Must be called before
+	 * Registers the service that only the other servers may call. Must be called before
 	 * {@link #start()}.
-	 * @param service the gRPC service
+	 * @param service the service that handles Raft requests
 	 * @param onClose a callback that runs when this port is closed
 	 */
-	public void servePeers(Service service, Runnable onClose) {
-		this.services.add(service);
-		this.closing.add(onClose);
+	public void servePeers(PeerService service, Runnable onClose) {
+		this.peerService = service;
+		this.onClose = onClose;
 	}
 
 	/**
@@ -176,7 +179,7 @@ public final class ClusterPort implements AutoCloseable {
 	 * is already closed, all calls on the connection fail
 	 */
 	public Connection connect(ServerAddress self, ServerAddress server) {
-		GrpcConnection connection = new GrpcConnection(server, new Identity(this.cluster, self.toString(), false),
+		ServerConnection connection = new ServerConnection(server, new Identity(this.cluster, self.toString(), false),
 				this.loops.next(), this.settings, this.outgoing::remove);
 		synchronized (this.outgoing) {
 			if (!this.closed) {
@@ -206,11 +209,11 @@ public final class ClusterPort implements AutoCloseable {
 	}
 
 	/**
-	 * Binds the port, but starts gRPC only when the first connection arrives. That
-	 * connection waits in the backlog of the socket in the meantime. Call this method at
-	 * most once, instead of {@link #start()}.
-	 * @param onFailure receives the cause if gRPC cannot be started, and must then have
-	 * this port closed
+	 * Binds the port, but starts the event loops only when the first connection arrives.
+	 * That connection waits in the backlog of the socket in the meantime. Call this
+	 * method at most once, instead of {@link #start()}.
+	 * @param onFailure receives the cause if the event loops cannot be started, and must
+	 * then have this port closed
 	 * @return the bound address, including the actual port number
 	 * @throws IllegalStateException if the address cannot be bound or this port has been
 	 * closed
@@ -234,7 +237,8 @@ public final class ClusterPort implements AutoCloseable {
 
 	private void awaitConnection(Selector selector, CompletableFuture<Boolean> ended, Consumer<Throwable> onFailure) {
 		try {
-			// After a spurious wake-up, gRPC merely starts earlier than necessary.
+			// After a spurious wake-up, the event loops merely start earlier than
+			// necessary.
 			try (selector) {
 				selector.select();
 			}
@@ -252,8 +256,9 @@ public final class ClusterPort implements AutoCloseable {
 	}
 
 	/**
-	 * Starts gRPC, and retries after I/O errors. The event loops need file descriptors,
-	 * and a temporary shortage must not stop a server that serves its own instance.
+	 * Starts serving, and retries after I/O errors. The event loops need file
+	 * descriptors, and a temporary shortage must not stop a server that serves its own
+	 * instance.
 	 */
 	private synchronized void startServerWithRetries() throws IOException, InterruptedException {
 		LogLimiter retryWarning = new LogLimiter();
@@ -301,13 +306,12 @@ public final class ClusterPort implements AutoCloseable {
 	private void startServer() throws IOException {
 		ServerSocketChannel bound = boundSocket();
 		if (this.server == null) {
-			GrpcServer created = new GrpcServer(this.settings,
-					new PortGuard(this.settings.limits(), this.settings.links().silence(), this.settings.security(),
-							(name) -> name.equals(this.cluster) ? this.member : null,
-							(address) -> this.otherServers.contains(address)),
-					this.loops);
+			GreetingRules rules = new GreetingRules(this.cluster,
+					Objects.requireNonNullElse(this.settings.environment(), ""), () -> this.member,
+					(address) -> this.otherServers.contains(address));
+			PortServer created = new PortServer(this.settings, rules, this.clientService, this.peerService);
 			this.server = created;
-			created.start(bound, this.services);
+			created.start(bound, this.loops);
 		}
 	}
 
@@ -338,7 +342,7 @@ public final class ClusterPort implements AutoCloseable {
 	 * transferred bytes since the port was created
 	 */
 	public ServerStats.Port stats() {
-		GrpcServer started = this.server;
+		PortServer started = this.server;
 		return (started != null) ? started.stats() : new ServerStats.Port(0, Map.of(), 0, 0);
 	}
 
@@ -387,8 +391,7 @@ public final class ClusterPort implements AutoCloseable {
 		}
 		notifyAll();
 		try {
-			this.closing.forEach(Runnable::run);
-			// gRPC logs an error if a channel outlives its event loop.
+			this.onClose.run();
 			this.outgoing.forEach(Connection::close);
 		}
 		finally {
@@ -404,7 +407,7 @@ public final class ClusterPort implements AutoCloseable {
 	}
 
 	private void closeServer() {
-		GrpcServer started = this.server;
+		PortServer started = this.server;
 		if (started != null) {
 			started.close();
 		}
@@ -429,18 +432,18 @@ public final class ClusterPort implements AutoCloseable {
 		}
 	}
 
-	/**
-	 * A gRPC service that is defined only when gRPC starts. A {@code Supplier} would not
-	 * work, because creating a lambda loads the class of its result.
-	 */
+	/** Handles the requests of other servers. */
 	@FunctionalInterface
-	public interface Service {
+	public interface PeerService {
 
 		/**
-		 * Creates the definition of the service.
-		 * @param registry receives the definition
+		 * Handles a request on an event loop, without blocking.
+		 * @param request the request
+		 * @param caller the remote address of the connection
+		 * @param response must receive the response, on any thread
+		 * @throws DisconnectException if the frame is not a valid request
 		 */
-		void define(Consumer<ServerServiceDefinition> registry);
+		void handle(Frame request, String caller, Consumer<MessageLite> response) throws DisconnectException;
 
 	}
 

@@ -21,7 +21,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * A group of Netty event loop threads that serves all connections of one
- * {@link ClusterPort} or {@link GrpcConnector}. The group is created on first use,
+ * {@link ClusterPort} or {@link NetworkConnector}. The group is created on first use,
  * because a single instance never needs it. This class is thread-safe.
  */
 final class EventLoops implements AutoCloseable {
@@ -138,12 +138,6 @@ final class EventLoops implements AutoCloseable {
 		}
 
 		void close() {
-			try {
-				ServerNameResolver.Deliveries.await(CLOSE_SECONDS);
-			}
-			catch (InterruptedException ex) {
-				Thread.currentThread().interrupt();
-			}
 			var _ = this.loops.shutdownGracefully(0, CLOSE_SECONDS, TimeUnit.SECONDS);
 			try {
 				if (StreamSupport.stream(this.loops.spliterator(), false).noneMatch(EventExecutor::inEventLoop)) {

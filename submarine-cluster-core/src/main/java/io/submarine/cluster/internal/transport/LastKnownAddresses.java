@@ -11,6 +11,7 @@ import java.util.function.Function;
 
 import io.netty.util.NetUtil;
 import io.submarine.cluster.internal.support.RateLimitedLog;
+import io.submarine.cluster.internal.support.concurrent.DaemonThreads;
 import io.submarine.cluster.internal.support.concurrent.Loggers;
 import io.submarine.cluster.internal.support.concurrent.Loop;
 import io.submarine.cluster.internal.support.concurrent.Scheduler;
@@ -24,6 +25,16 @@ import com.google.errorprone.annotations.concurrent.GuardedBy;
  * connection. This class is thread-safe.
  */
 final class LastKnownAddresses {
+
+	private static final DaemonThreads FACTORY = new DaemonThreads("submarine-cluster-names");
+
+	/**
+	 * Runs each DNS lookup on a new thread. In a fixed pool, lookups that hang would
+	 * prevent connections to other hosts. At most one lookup per host is in progress.
+	 */
+	static final Executor THREADS = (lookUp) -> DaemonThreads.start("DNS lookups", FACTORY, lookUp);
+
+	static final LastKnownAddresses SYSTEM = new LastKnownAddresses(HostNames::lookUp, THREADS, Scheduler.SYSTEM);
 
 	private static final Duration SLOW_LOOK_UP = Duration.ofMillis(500);
 

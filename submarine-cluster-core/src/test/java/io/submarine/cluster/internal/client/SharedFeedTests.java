@@ -80,14 +80,14 @@ class SharedFeedTests {
 	}
 
 	@Test
-	void newReadersStayBelowTheResetLimitOfTheConnection() {
+	void newReadersStayBelowTheCancellationLimitOfTheConnection() {
 		start(false, 10_000);
 		for (int i = 0; i < 1000; i++) {
 			new Reader(now("k/" + i), true);
 			put("k/" + i, "v");
 			this.time.advance(PortLimits.WINDOW.dividedBy(1000));
 		}
-		assertThat(this.server.requests).hasSizeLessThan(PortLimits.RESETS_PER_WINDOW);
+		assertThat(this.server.requests).hasSizeLessThan(PortLimits.CANCELLATIONS_PER_WINDOW);
 	}
 
 	@Test

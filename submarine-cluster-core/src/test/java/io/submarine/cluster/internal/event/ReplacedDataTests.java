@@ -30,7 +30,7 @@ import io.submarine.cluster.internal.server.replicated.DroppableLinks;
 import io.submarine.cluster.internal.server.replicated.JRaftClusterServer;
 import io.submarine.cluster.internal.server.replicated.TestCluster;
 import io.submarine.cluster.internal.store.MetadataTemplates;
-import io.submarine.cluster.internal.transport.GrpcConnector;
+import io.submarine.cluster.internal.transport.NetworkConnector;
 import io.submarine.cluster.internal.transport.TransportSettings;
 import io.submarine.cluster.lock.ClusterLock;
 import io.submarine.cluster.metadata.ClusterLease;
@@ -104,9 +104,8 @@ class ReplacedDataTests {
 	}
 
 	private RoutedClusterClient client(String name, LocalServer local) {
-		TransportSettings usual = TransportSettings.DEFAULT;
-		GrpcConnector connector = closing(new GrpcConnector(TestCluster.NAME, name, new TransportSettings(
-				usual.limits(), usual.links(), usual.security(), List.of(this.links.of(new ServerAddress(name, 1))))));
+		NetworkConnector connector = closing(new NetworkConnector(TestCluster.NAME, name,
+				this.links.of(new ServerAddress(name, 1), TransportSettings.DEFAULT)));
 		RoutedClusterClient client = closing(new RoutedClusterClient(new ClientSettings(TestCluster.NAME,
 				TestCluster.NAME, name, this.addresses, LIMIT, LIMIT, 1024, ClientSettings.STATUS_INTERVAL,
 				ClientSettings.MAX_BACK_OFF, 3, new RetryQueueSettings(100, 1 << 20, LIMIT), true), connector, local));

@@ -15,8 +15,6 @@ import com.google.protobuf.Descriptors.EnumDescriptor;
 import com.google.protobuf.Descriptors.EnumValueDescriptor;
 import com.google.protobuf.Descriptors.FieldDescriptor;
 import com.google.protobuf.Descriptors.FileDescriptor;
-import com.google.protobuf.Descriptors.MethodDescriptor;
-import com.google.protobuf.Descriptors.ServiceDescriptor;
 import org.junit.jupiter.api.Test;
 
 import static org.assertj.core.api.Assertions.assertThat;
@@ -36,7 +34,7 @@ class FormatSinceTests {
 
 	@Test
 	void everyMessageFieldAndEnumValueDeclaresTheReleaseThatIntroducedIt() {
-		assertThat(list()).filteredOn((line) -> !line.contains(" returns ") && !line.endsWith(" reserved"))
+		assertThat(list()).filteredOn((line) -> !line.endsWith(" reserved"))
 			.hasSizeGreaterThan(200)
 			.allSatisfy((line) -> assertThat(line).matches(".* since \\d+\\.\\d+"));
 	}
@@ -55,16 +53,12 @@ class FormatSinceTests {
 		Set<FileDescriptor> files = new LinkedHashSet<>();
 		collect(Service.getDescriptor(), files);
 		collect(Snapshot.getDescriptor(), files);
+		collect(FeedRequest.getDescriptor().getFile(), files);
+		collect(Greeting.getDescriptor().getFile(), files);
 		List<String> lines = new ArrayList<>();
 		for (FileDescriptor file : files) {
 			file.getEnumTypes().forEach((type) -> add(type, lines));
 			file.getMessageTypes().forEach((type) -> add(type, lines));
-			for (ServiceDescriptor service : file.getServices()) {
-				for (MethodDescriptor method : service.getMethods()) {
-					lines.add("%s(%s) returns (%s)".formatted(method.getFullName(), method.getInputType().getName(),
-							method.getOutputType().getName()));
-				}
-			}
 		}
 		return lines.stream().sorted().toList();
 	}

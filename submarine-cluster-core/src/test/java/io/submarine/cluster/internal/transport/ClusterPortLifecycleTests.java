@@ -15,7 +15,6 @@ import java.util.concurrent.Executor;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicReference;
 
-import io.grpc.ServerServiceDefinition;
 import io.submarine.cluster.ServerAddress;
 import io.submarine.cluster.internal.protocol.Connection;
 import io.submarine.cluster.internal.support.concurrent.Clock;
@@ -31,6 +30,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
 import static org.assertj.core.api.Assertions.assertThatIllegalStateException;
 import static org.mockito.BDDMockito.willAnswer;
+import static org.mockito.BDDMockito.willThrow;
 import static org.mockito.Mockito.spy;
 
 /** Ports and connectors release their threads and sockets. */
@@ -49,7 +49,7 @@ class ClusterPortLifecycleTests {
 		Set<Thread> before = threads();
 		ClusterPort port = this.loopback.port(ScriptedService.answering());
 		int number = port.port();
-		GrpcConnector connector = this.loopback.connector(Loopback.CLUSTER, TransportSettings.DEFAULT);
+		NetworkConnector connector = this.loopback.connector(Loopback.CLUSTER, TransportSettings.DEFAULT);
 		Loopback.ask(connector.connect(Loopback.address(port)));
 		Set<Thread> during = threads();
 		during.removeAll(before);
@@ -110,9 +110,9 @@ class ClusterPortLifecycleTests {
 	void connectDoesNotDeadlockWhileACloseCallbackRuns() {
 		ClusterPort port = new ClusterPort(Loopback.CLUSTER, Loopback.ANY_PORT, TransportSettings.DEFAULT);
 		CompletableFuture<Connection> connected = new CompletableFuture<>();
-		port.servePeers((registry) -> registry.accept(ServerServiceDefinition.builder("test").build()),
-				() -> assertThat(connected.completeAsync(() -> port.connect(Loopback.ANY_PORT, Loopback.ANY_PORT)))
-					.succeedsWithin(Duration.ofSeconds(30)));
+		port.servePeers((request, caller, response) -> {
+		}, () -> assertThat(connected.completeAsync(() -> port.connect(Loopback.ANY_PORT, Loopback.ANY_PORT)))
+			.succeedsWithin(Duration.ofSeconds(30)));
 		port.close();
 		assertThat(connected).isCompleted();
 	}
@@ -140,9 +140,8 @@ class ClusterPortLifecycleTests {
 		Executor loop = port.threads().get(0);
 		assertThat(CompletableFuture.supplyAsync(Thread::currentThread, loop).join()).isSameAs(Thread.currentThread());
 		// A plain socket does not reconnect, so this is really the first connection.
-		try (Socket first = new Socket(address.host(), address.port())) {
-			first.setSoTimeout(60_000);
-			assertThat(first.getInputStream().readNBytes(4)).as("the start of a SETTINGS frame").endsWith(4);
+		try (RawConnection first = new RawConnection(address.port())) {
+			first.greet();
 			assertThat(port.stats().connections()).isOne();
 		}
 		this.loopback.connected(port);
@@ -170,12 +169,8 @@ class ClusterPortLifecycleTests {
 
 	@Test
 	void failureToStartOnDemandIsReported() throws IOException {
-		ClusterPort port = unstartedPort();
 		Error cause = new NoSuchMethodError();
-		port.servePeers((registry) -> {
-			throw cause;
-		}, () -> {
-		});
+		ClusterPort port = portThatFailsOnce(cause);
 		CompletableFuture<Throwable> failure = new CompletableFuture<>();
 		ServerAddress address = port.startOnDemand(failure::complete);
 		new Socket(address.host(), address.port()).close();
@@ -184,18 +179,10 @@ class ClusterPortLifecycleTests {
 
 	@Test
 	void portThatStartsOnDemandOutlastsAShortageOfFileDescriptors() throws IOException {
-		ClusterPort port = unstartedPort();
-		AtomicBoolean shortage = new AtomicBoolean(true);
-		port.servePeers((registry) -> {
-			if (shortage.getAndSet(false)) {
-				throw new IllegalStateException(new IOException("Too many open files"));
-			}
-		}, () -> {
-		});
+		ClusterPort port = portThatFailsOnce(new IllegalStateException(new IOException("Too many open files")));
 		ServerAddress address = port.startOnDemand((failure) -> port.close());
-		try (Socket first = new Socket(address.host(), address.port())) {
-			first.setSoTimeout(60_000);
-			assertThat(first.getInputStream().readNBytes(4)).as("the start of a SETTINGS frame").endsWith(4);
+		try (RawConnection first = new RawConnection(address.port())) {
+			first.greet();
 		}
 	}
 
@@ -203,7 +190,7 @@ class ClusterPortLifecycleTests {
 	void portIsReleasedEvenIfAServiceFailsToClose() throws IOException {
 		ClusterPort port = unstartedPort();
 		AtomicBoolean fails = new AtomicBoolean(true);
-		port.servePeers((registry) -> {
+		port.servePeers((request, caller, response) -> {
 		}, () -> {
 			if (fails.getAndSet(false)) {
 				throw new IllegalStateException("The service failed to close");
@@ -214,8 +201,19 @@ class ClusterPortLifecycleTests {
 		new ServerSocket(number, 1, InetAddress.getLoopbackAddress()).close();
 	}
 
+	/** The limits are first requested when the port starts serving. */
+	private ClusterPort portThatFailsOnce(Throwable cause) {
+		TransportSettings settings = spy(TransportSettings.DEFAULT);
+		willThrow(cause).willCallRealMethod().given(settings).limits();
+		return unstartedPort(settings);
+	}
+
 	private ClusterPort unstartedPort() {
-		ClusterPort port = new ClusterPort(Loopback.CLUSTER, Loopback.ANY_PORT, TransportSettings.DEFAULT);
+		return unstartedPort(TransportSettings.DEFAULT);
+	}
+
+	private ClusterPort unstartedPort(TransportSettings settings) {
+		ClusterPort port = new ClusterPort(Loopback.CLUSTER, Loopback.ANY_PORT, settings);
 		this.loopback.atEnd(port::close);
 		port.serve(ScriptedService.answering());
 		return port;
@@ -225,13 +223,13 @@ class ClusterPortLifecycleTests {
 	void connectionThatIsBeingCreatedIsClosedWithItsConnector() throws InterruptedException {
 		AtomicReference<Thread> closing = new AtomicReference<>();
 		TransportSettings settings = spy(TransportSettings.DEFAULT);
-		// The interceptors are requested in the middle of connect().
+		// The link settings are requested in the middle of connect().
 		willAnswer((call) -> {
 			closing.get().start();
 			Loopback.soon().until(() -> !closing.get().isAlive() || closing.get().getState() == Thread.State.BLOCKED);
-			return List.of();
-		}).willCallRealMethod().given(settings).interceptors();
-		GrpcConnector connector = this.loopback.connector(Loopback.CLUSTER, settings);
+			return LinkSettings.DEFAULT;
+		}).willCallRealMethod().given(settings).links();
+		NetworkConnector connector = this.loopback.connector(Loopback.CLUSTER, settings);
 		closing.set(new Thread(connector::close));
 		Connection connection = connector.connect(Loopback.ANY_PORT);
 		closing.get().join();
@@ -246,13 +244,13 @@ class ClusterPortLifecycleTests {
 		ClusterPort port = new ClusterPort(Loopback.CLUSTER, Loopback.ANY_PORT, settings);
 		this.loopback.atEnd(port::close);
 		Thread closing = new Thread(port::close);
-		// The interceptors are requested while the connection is being created.
+		// The link settings are requested while the connection is being created.
 		willAnswer((call) -> {
 			closing.start();
 			Loopback.soon().until(() -> !closing.isAlive() || closing.getState() == Thread.State.BLOCKED);
 			assertThat(port.nextLoop().isShuttingDown()).isFalse();
-			return List.of();
-		}).willCallRealMethod().given(settings).interceptors();
+			return LinkSettings.DEFAULT;
+		}).willCallRealMethod().given(settings).links();
 		new RaftTransport(port, new TimeoutExtension(Clock.SYSTEM))
 			.keepConnected(List.of(new ServerAddress("127.0.0.1", 1)));
 		closing.join();
@@ -261,7 +259,7 @@ class ClusterPortLifecycleTests {
 
 	@Test
 	void closedConnectorDoesNotConnect() {
-		GrpcConnector connector = this.loopback.connector(Loopback.CLUSTER, TransportSettings.DEFAULT);
+		NetworkConnector connector = this.loopback.connector(Loopback.CLUSTER, TransportSettings.DEFAULT);
 		connector.close();
 		connector.close();
 		assertThatIllegalStateException().isThrownBy(() -> connector.connect(Loopback.ANY_PORT));

@@ -5,6 +5,8 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 
+import io.submarine.cluster.internal.protocol.CallReply;
+import io.submarine.cluster.internal.transport.frame.FrameType;
 import io.submarine.cluster.internal.transport.guard.PortLimits;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
@@ -48,9 +50,9 @@ class ConnectionLimitTests {
 	@Test
 	void clientsCannotOccupyAllConnectionSlots() throws IOException {
 		for (int i = 0; i < 60; i++) {
-			RawConnection client = this.attacked.connect().preface();
+			RawConnection client = this.attacked.connect();
 			this.connections.add(client);
-			client.call(1);
+			client.write(RawConnection.greetingBytes(RawConnection.greeting(Loopback.CLUSTER)));
 		}
 		// Clients may use 44 of the 50 connections, and one client was already connected.
 		Loopback.soon().until(() -> Loopback.refused(this.attacked.port()) >= 6);
@@ -59,13 +61,16 @@ class ConnectionLimitTests {
 	}
 
 	@Test
-	void concurrentCallsPerConnectionAreLimited() throws IOException {
-		RawConnection connection = this.attacked.connect().preface();
+	void openStreamsPerConnectionAreLimited() throws IOException {
+		RawConnection connection = this.attacked.connect().greet();
 		this.connections.add(connection);
-		for (int i = 0; i <= PortLimits.CALLS_PER_CONNECTION; i++) {
-			connection.call(2 * i + 1);
+		for (int id = 1; id <= PortLimits.STREAMS_PER_CONNECTION; id++) {
+			connection.frame(FrameType.FEED, id);
 		}
-		connection.awaitEnd(2 * PortLimits.CALLS_PER_CONNECTION + 1);
+		connection.frame(FrameType.CALL, 1000, Loopback.request(7));
+		assertThat(CallReply.parseFrom(connection.read(FrameType.RESPONSE)).getId()).isEqualTo(7);
+		connection.frame(FrameType.FEED, 1001);
+		connection.readToEnd();
 		Loopback.ask(this.attacked.clientFromBefore());
 	}
 

@@ -1,26 +1,30 @@
 package io.submarine.cluster.internal.transport;
 
-import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.util.Random;
 
 import io.submarine.cluster.internal.security.ConnectionSecurity;
 import io.submarine.cluster.internal.stats.ServerStats.ConnectionRefusal;
+import io.submarine.cluster.internal.transport.frame.FrameType;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
+import org.springframework.boot.test.system.CapturedOutput;
+import org.springframework.boot.test.system.OutputCaptureExtension;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
 /**
- * Tests that the port closes a connection that sends anything other than HTTP/2, without
+ * Tests that the port closes a connection that sends anything other than frames, without
  * decoding the data. This applies both before and after authentication.
  */
 @Tag("server")
+@ExtendWith(OutputCaptureExtension.class)
 class ForeignProtocolTests {
 
 	private AttackedPort attacked;
@@ -83,27 +87,32 @@ class ForeignProtocolTests {
 		expectClosed(random);
 	}
 
-	@ParameterizedTest
-	@ValueSource(longs = { 1, 2, 3, 5, 8, 13, 21, 34 })
-	void connectionThatSendsRandomFramesAfterTheHttp2PrefaceIsClosed(long seed) throws IOException {
-		Random random = new Random(seed);
-		try (RawConnection connection = this.attacked.connect().preface()) {
-			for (int i = 0; i < 100_000; i++) {
-				byte[] payload = new byte[random.nextInt(64)];
-				random.nextBytes(payload);
-				if (!connection.frame(random.nextInt(12), random.nextInt(256), random.nextInt(16), payload)) {
-					break;
-				}
-			}
-			connection.readToEnd();
-		}
+	@Test
+	void callerOfAnEarlierReleaseIsRejectedAndTheLogNamesTheUpgradeStep(CapturedOutput log) throws Exception {
+		ProvenConnection.expectClosed(this.attacked.port(), settings(),
+				"PRI * HTTP/2.0\r\n\r\nSM\r\n\r\n".getBytes(StandardCharsets.US_ASCII));
+		assertThat(log).contains("runs an earlier release", "stop all instances of the earlier release");
 		this.attacked.assertUnharmed();
+	}
+
+	@ParameterizedTest
+	@ValueSource(ints = { 0, FrameType.GREETING, FrameType.RESPONSE, FrameType.PART, FrameType.END, 31 })
+	void clientThatSendsAFrameOfAnUnexpectedTypeIsDisconnected(int type) throws Exception {
+		ProvenConnection.expectClosed(this.attacked.port(), settings(),
+				RawConnection.conversation(Loopback.CLUSTER, type, new byte[0]));
+		assertThat(this.attacked.port().stats().refused()).containsEntry(ConnectionRefusal.HOSTILE, 1L);
+		this.attacked.assertUnharmed();
+	}
+
+	@Test
+	void requestWithoutAGreetingIsNotServed() throws Exception {
+		expectClosed(RawConnection.frameBytes(FrameType.CALL, 1, Loopback.request(1).toByteArray()));
 	}
 
 	@Test
 	void connectionThatSendsACallForAnotherClusterIsClosed() throws Exception {
 		ProvenConnection.expectClosed(this.attacked.port(), settings(),
-				RawConnection.conversation("workbench-server", "/submarine.cluster.v1.Cluster/Call", new byte[0]));
+				RawConnection.conversation("workbench-server", FrameType.CALL, Loopback.request(1).toByteArray()));
 		assertThat(this.attacked.port().stats().refused()).containsEntry(ConnectionRefusal.NOT_ALLOWED, 1L);
 		this.attacked.assertUnharmed();
 	}

@@ -13,12 +13,14 @@ import java.util.Arrays;
 import javax.net.ssl.SSLContext;
 import javax.net.ssl.SSLEngine;
 
-import io.grpc.Status;
 import io.netty.handler.ssl.util.InsecureTrustManagerFactory;
 import io.netty.pkitesting.X509Bundle;
 import io.submarine.cluster.ServerAddress;
 import io.submarine.cluster.internal.protocol.Connection;
+import io.submarine.cluster.internal.protocol.GreetingReply;
+import io.submarine.cluster.internal.protocol.GreetingReply.Verdict;
 import io.submarine.cluster.internal.security.Identity;
+import io.submarine.cluster.internal.stats.ServerStats.ConnectionRefusal;
 import io.submarine.cluster.testing.Certificates;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
@@ -60,7 +62,7 @@ class HandshakeAttackTests {
 
 	@Test
 	void eavesdropperSeesNoPlaintext() throws Exception {
-		assertThat(new String(record(), StandardCharsets.ISO_8859_1)).doesNotContain(Loopback.CLUSTER, "HTTP/2");
+		assertThat(new String(record(), StandardCharsets.ISO_8859_1)).doesNotContain(Loopback.CLUSTER, "127.0.0.1");
 	}
 
 	@Test
@@ -84,7 +86,7 @@ class HandshakeAttackTests {
 				back.join();
 			}
 		}
-		assertThat(seen.toString(StandardCharsets.ISO_8859_1)).contains(Loopback.CLUSTER).doesNotContain("HTTP/2");
+		assertThat(seen.toString(StandardCharsets.ISO_8859_1)).contains(Loopback.CLUSTER).doesNotContain("127.0.0.1");
 		assertThat(inbox.replies).isEmpty();
 		this.attacked.assertUnharmed();
 	}
@@ -166,24 +168,20 @@ class HandshakeAttackTests {
 	}
 
 	@Test
-	void clientMayNotCallServerOnlyMethods() throws Exception {
-		assertRefused(new Identity(Loopback.CLUSTER, "python", false),
-				"only servers of the cluster may call this method");
+	void clientMayNotSendRaftRequests() throws Exception {
+		assertRefused(new Identity(Loopback.CLUSTER, "client", false), Verdict.ACCEPTED);
 	}
 
 	@Test
 	void clientMayNotClaimToBeAServer() throws Exception {
-		assertRefused(new Identity(Loopback.CLUSTER, "python", true),
-				"the caller is not authenticated for the identity that it claims");
+		assertRefused(new Identity(Loopback.CLUSTER, "client", true), Verdict.UNPROVEN);
 	}
 
-	private void assertRefused(Identity claimed, String reason) throws Exception {
-		long refused = Loopback.refused(this.attacked.port());
-		Status ended = Impostor.call(this.attacked.port(), new Identity(Loopback.CLUSTER, "python", false), claimed,
-				SETTINGS);
-		assertThat(ended).returns(Status.Code.PERMISSION_DENIED, Status::getCode)
-			.returns(reason, Status::getDescription);
-		Loopback.soon().until(() -> Loopback.refused(this.attacked.port()) == refused + 1);
+	private void assertRefused(Identity claimed, Verdict verdict) throws Exception {
+		GreetingReply reply = ProvenConnection.claim(this.attacked.port(), SETTINGS,
+				new Identity(Loopback.CLUSTER, "client", false), claimed);
+		assertThat(reply.getVerdict()).isEqualTo(verdict);
+		assertThat(this.attacked.port().stats().refused()).containsEntry(ConnectionRefusal.NOT_ALLOWED, 1L);
 		this.attacked.assertUnharmed();
 	}
 

@@ -32,7 +32,7 @@ class LastKnownAddressesTests {
 		CompletableFuture<List<InetAddress>> hanging = new CompletableFuture<>();
 		List<InetAddress> found = List.of(InetAddress.getLoopbackAddress());
 		LastKnownAddresses resolver = new LastKnownAddresses((host) -> host.equals("healthy") ? found : hanging.join(),
-				ServerNameResolver.THREADS, Scheduler.SYSTEM);
+				LastKnownAddresses.THREADS, Scheduler.SYSTEM);
 		try {
 			for (int i = 0; i < 8; i++) {
 				assertThat(resolver.resolve("hanging-" + i)).isNotDone();

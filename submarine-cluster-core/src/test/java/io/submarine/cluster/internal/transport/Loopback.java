@@ -3,9 +3,7 @@ package io.submarine.cluster.internal.transport;
 import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.Deque;
-import java.util.List;
 
-import io.grpc.ClientInterceptor;
 import io.submarine.cluster.ServerAddress;
 import io.submarine.cluster.internal.protocol.CallRequest;
 import io.submarine.cluster.internal.protocol.ClusterService;
@@ -60,8 +58,8 @@ public final class Loopback implements AutoCloseable {
 		return connector(CLUSTER, settings).connect(address);
 	}
 
-	GrpcConnector connector(String cluster, TransportSettings settings) {
-		GrpcConnector connector = new GrpcConnector(cluster, "test", settings);
+	NetworkConnector connector(String cluster, TransportSettings settings) {
+		NetworkConnector connector = new NetworkConnector(cluster, "test", settings);
 		atEnd(connector::close);
 		return connector;
 	}
@@ -87,11 +85,6 @@ public final class Loopback implements AutoCloseable {
 		return new TransportSettings(PortLimits.DEFAULT, LinkSettings.DEFAULT, security);
 	}
 
-	public static TransportSettings settings(ClientInterceptor interceptor) {
-		return new TransportSettings(PortLimits.DEFAULT, LinkSettings.DEFAULT, ConnectionSecurity.NONE,
-				List.of(interceptor));
-	}
-
 	static TransportSettings settings(PortLimits limits) {
 		return new TransportSettings(limits, LinkSettings.DEFAULT, ConnectionSecurity.NONE);
 	}
@@ -101,10 +94,10 @@ public final class Loopback implements AutoCloseable {
 	}
 
 	/** Returns the default limits with the given timeouts. */
-	static PortLimits limits(Duration handshake, Duration firstCall, Duration idle) {
+	static PortLimits limits(Duration handshake, Duration greeting, Duration frame) {
 		PortLimits usual = PortLimits.DEFAULT;
 		return new PortLimits(usual.messageBytes(), usual.connectionsPerAddress(), usual.connections(), handshake,
-				firstCall, idle);
+				greeting, frame);
 	}
 
 	/** Registers a cleanup task. The tasks run in reverse order on {@link #close()}. */

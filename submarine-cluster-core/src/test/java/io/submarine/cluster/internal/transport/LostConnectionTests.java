@@ -3,6 +3,8 @@ package io.submarine.cluster.internal.transport;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.ServerSocket;
+import java.net.Socket;
+import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.List;
 
@@ -10,8 +12,11 @@ import io.submarine.cluster.ServerAddress;
 import io.submarine.cluster.internal.protocol.Connection;
 import io.submarine.cluster.internal.protocol.FeedChunk;
 import io.submarine.cluster.internal.protocol.FeedRequest;
+import io.submarine.cluster.internal.protocol.GreetingReply;
+import io.submarine.cluster.internal.protocol.GreetingReply.Verdict;
 import io.submarine.cluster.internal.protocol.LinkException;
 import io.submarine.cluster.internal.stats.ServerStats.ConnectionRefusal;
+import io.submarine.cluster.internal.transport.frame.FrameType;
 import io.submarine.cluster.testing.Addresses;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
@@ -60,16 +65,54 @@ class LostConnectionTests {
 
 	/** This happens, for example, when the client's machine loses power. */
 	@Test
-	void connectionIsClosedWhenTheClientDoesNotRespondToPings() throws IOException {
-		LinkSettings links = LinkSettings.DEFAULT;
-		try (AttackedPort port = new AttackedPort(Loopback
-			.settings(new LinkSettings(links.connectTimeout(), Duration.ofSeconds(1), Duration.ofSeconds(2))));
-				RawConnection dead = port.connect().preface()) {
-			dead.call(1);
+	void serverClosesASilentConnectionButNotAnIdleClient() throws IOException {
+		try (AttackedPort port = new AttackedPort(withShortSilence()); RawConnection dead = port.connect().greet()) {
 			dead.readToEnd();
+			assertThat(port.isClientFromBeforeUp()).isTrue();
 			port.assertUnharmed();
 			assertThat(port.port().stats().refused()).containsEntry(ConnectionRefusal.SILENT, 1L);
 		}
+	}
+
+	@Test
+	void requestWithoutATimeoutFailsWhenTheServerFallsSilent() throws IOException {
+		assertThat(failureAfter(withShortSilence(),
+				RawConnection.frameBytes(FrameType.GREETING, 0,
+						GreetingReply.newBuilder().setVerdict(Verdict.ACCEPTED).build().toByteArray())))
+			.returns(true, LinkException::sent)
+			.hasMessageContaining("the server stopped responding");
+	}
+
+	@Test
+	void serverOfAnEarlierReleaseIsReportedWithTheUpgradeStep() throws IOException {
+		byte[] http2Settings = { 0, 0, 6, 4, 0, 0, 0, 0, 0, 0, 3, 0, 0, 1, 0 };
+		assertThat(failureAfter(withShortSilence(), http2Settings)).returns(true, LinkException::refused)
+			.hasMessageContainingAll("runs an earlier release", "stop all instances of the earlier release");
+	}
+
+	@Test
+	void otherProgramAtTheAddressOfAServerIsNamedAsTheCause() throws IOException {
+		assertThat(failureAfter(withShortSilence(), "HTTP/1.1 400 \r\n\r\n".getBytes(StandardCharsets.US_ASCII)))
+			.returns(false, LinkException::sent)
+			.hasMessageContaining("the server does not use the protocol of the cluster port");
+	}
+
+	/** Returns how a request fails if the server sends only the given bytes. */
+	private LinkException failureAfter(TransportSettings settings, byte[] bytes) throws IOException {
+		try (ServerSocket server = new ServerSocket(0, 50, InetAddress.getLoopbackAddress())) {
+			Inbox inbox = new Inbox();
+			this.loopback.connect(new ServerAddress("127.0.0.1", server.getLocalPort()), settings)
+				.call(Loopback.request(1).toBuilder().clearTimeoutMillis().build(), inbox);
+			try (Socket socket = server.accept()) {
+				socket.getOutputStream().write(bytes);
+				Loopback.soon().until(() -> inbox.size() == 1);
+			}
+			return inbox.failures.getFirst();
+		}
+	}
+
+	private static TransportSettings withShortSilence() {
+		return Loopback.settings(new LinkSettings(Duration.ofMinutes(1), Duration.ofSeconds(3)));
 	}
 
 	@Test
@@ -171,7 +214,7 @@ class LostConnectionTests {
 
 	private static TransportSettings withShortTimeout() {
 		LinkSettings links = LinkSettings.DEFAULT;
-		return Loopback.settings(new LinkSettings(Duration.ofMillis(300), links.pingInterval(), links.pingTimeout()));
+		return Loopback.settings(new LinkSettings(Duration.ofMillis(300), links.silence()));
 	}
 
 	/** Returns an address on which no server is listening. */

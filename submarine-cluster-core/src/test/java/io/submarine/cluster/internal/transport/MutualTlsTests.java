@@ -5,10 +5,10 @@ import java.time.Instant;
 import java.util.List;
 import java.util.concurrent.atomic.AtomicReference;
 
-import io.grpc.Status;
 import io.netty.pkitesting.X509Bundle;
 import io.submarine.cluster.ServerAddress;
 import io.submarine.cluster.internal.protocol.Connection;
+import io.submarine.cluster.internal.protocol.GreetingReply.Verdict;
 import io.submarine.cluster.internal.protocol.LinkException;
 import io.submarine.cluster.internal.security.Identity;
 import io.submarine.cluster.internal.security.MutualTls;
@@ -113,10 +113,8 @@ class MutualTlsTests {
 
 	@Test
 	void clientCertificateDoesNotAuthenticateAServer() throws Exception {
-		assertThat(append(CERTIFICATES.client())).returns(Status.Code.PERMISSION_DENIED, Status::getCode)
-			.satisfies((status) -> assertThat(status.getDescription()).contains("not authenticated", "identity"));
-		// The call is authorized, although there is no Raft node to handle it.
-		assertThat(append(CERTIFICATES.server()).getCode()).isNotEqualTo(Status.Code.PERMISSION_DENIED);
+		assertThat(claimToBeAServer(CERTIFICATES.client())).isEqualTo(Verdict.UNPROVEN);
+		assertThat(claimToBeAServer(CERTIFICATES.server())).isEqualTo(Verdict.ACCEPTED);
 	}
 
 	@Test
@@ -181,9 +179,9 @@ class MutualTlsTests {
 		return inbox.failures.get(0);
 	}
 
-	private Status append(X509Bundle own) throws Exception {
+	private Verdict claimToBeAServer(X509Bundle own) throws Exception {
 		Identity server = new Identity(Loopback.CLUSTER, "127.0.0.1:1", true);
-		return Impostor.call(this.port, server, server, settings(own));
+		return ProvenConnection.claim(this.port, settings(own), server, server).getVerdict();
 	}
 
 	private static TransportSettings settings(@Nullable X509Bundle own) {

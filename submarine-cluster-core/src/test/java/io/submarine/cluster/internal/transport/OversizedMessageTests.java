@@ -1,20 +1,21 @@
 package io.submarine.cluster.internal.transport;
 
-import java.io.ByteArrayOutputStream;
 import java.io.IOException;
-import java.nio.ByteBuffer;
 import java.time.Duration;
-import java.util.Arrays;
 import java.util.List;
 
+import io.submarine.cluster.internal.stats.ServerStats.ConnectionRefusal;
+import io.submarine.cluster.internal.transport.frame.FrameType;
 import io.submarine.cluster.internal.transport.guard.PortLimits;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-/** Messages and headers beyond a limit are rejected before memory is allocated. */
+/** Frames beyond a limit are rejected before memory is allocated. */
 @Tag("server")
 class OversizedMessageTests {
 
@@ -25,118 +26,73 @@ class OversizedMessageTests {
 		this.attacked.close();
 	}
 
-	@Test
-	void messageDeclaringTwoGibibytesIsRejectedWithoutAllocatingTheMemory() throws IOException {
-		long before = usedMemory();
-		for (int i = 0; i < 50; i++) {
-			try (RawConnection connection = this.attacked.connect().preface()) {
-				connection.call(1);
-				connection.frame(RawConnection.DATA, 0, 1, head(Integer.MAX_VALUE));
-				connection.readToEnd();
-			}
-		}
-		assertThat(usedMemory() - before).isLessThan(64L * 1024 * 1024);
-		this.attacked.assertUnharmed();
-		assertThat(Loopback.refused(this.attacked.port())).isEqualTo(50);
-	}
-
-	@Test
-	void connectionWithIncompleteMessagesOnManyCallsIsClosed() throws IOException {
-		try (RawConnection connection = this.attacked.connect().preface()) {
-			byte[] part = new byte[16_000];
-			int calls = 0;
-			boolean open = true;
-			while (open && calls < PortLimits.CALLS_PER_CONNECTION) {
-				int stream = 2 * calls++ + 1;
-				open = connection.call(stream)
-						&& connection.frame(RawConnection.DATA, 0, stream, head(PortLimits.DEFAULT.messageBytes()));
-				for (int sent = 0; open && sent < 1_000_000; sent += part.length) {
-					open = connection.frame(RawConnection.DATA, 0, stream, part);
-				}
-			}
-			assertThat(calls).isLessThan(50);
+	@ParameterizedTest
+	@ValueSource(ints = { 8 * 1024 * 1024 + 1, Integer.MAX_VALUE, -1, Integer.MIN_VALUE })
+	void frameIsRejectedAsSoonAsItAnnouncesTooManyBytes(int length) throws IOException {
+		try (RawConnection connection = this.attacked.connect().greet()) {
+			connection.write(RawConnection.header(length, FrameType.CALL, 1));
 			connection.readToEnd();
 		}
-		this.attacked.assertUnharmed();
-		assertThat(Loopback.refused(this.attacked.port())).isOne();
+		assertRejected(this.attacked);
 	}
 
 	@Test
-	void totalSizeOfIncompleteMessagesIsLimitedAcrossConnections() throws IOException {
-		PortLimits usual = PortLimits.DEFAULT;
-		Duration never = Duration.ofHours(1);
-		try (AttackedPort small = new AttackedPort(
-				new PortLimits(usual.messageBytes(), 10, 10, usual.handshake(), never, never, 500_000));
-				RawConnection first = small.connect().preface();
-				RawConnection second = small.connect().preface()) {
-			for (RawConnection connection : List.of(first, second)) {
-				connection.call(1);
-				connection.frame(RawConnection.DATA, 0, 1, head(usual.messageBytes()));
-				for (int part = 0; part < 20; part++) {
-					connection.frame(RawConnection.DATA, 0, 1, new byte[16_000]);
-				}
-			}
-			Loopback.soon().until(() -> Loopback.refused(small.port()) > 0);
-			assertThat(small.isClientFromBeforeUp()).isTrue();
+	void greetingHasAMuchLowerLimit() throws IOException {
+		try (RawConnection connection = this.attacked.connect()) {
+			connection.write(
+					RawConnection.greetingBytes(RawConnection.greeting(Loopback.CLUSTER).setMember("x".repeat(9000))));
+			connection.readToEnd();
 		}
-	}
-
-	private static byte[] head(int length) {
-		return ByteBuffer.allocate(5).put((byte) 0).putInt(length).array();
-	}
-
-	@Test
-	void compressedMessageIsRejected() throws IOException {
-		try (RawConnection connection = this.attacked.connect().preface()) {
-			connection.call(1);
-			connection.frame(RawConnection.DATA, 0, 1, new byte[] { 1, 0, 0, 0, 1, 0 });
-			connection.awaitEnd(1);
-		}
-		this.attacked.assertUnharmed();
+		assertRejected(this.attacked);
 	}
 
 	@Test
 	void malformedMessageIsRejected() throws IOException {
-		try (RawConnection connection = this.attacked.connect().preface()) {
-			connection.call(1);
-			connection.frame(RawConnection.DATA, 0, 1,
-					new byte[] { 0, 0, 0, 0, 3, (byte) 0xff, (byte) 0xff, (byte) 0xff });
-			connection.awaitEnd(1);
-		}
-		this.attacked.assertUnharmed();
-	}
-
-	@Test
-	void oversizedHeadersAreRejected() throws IOException {
-		ByteArrayOutputStream block = new ByteArrayOutputStream();
-		block.write(RawConnection.callHeaders("/submarine.cluster.v1.Cluster/Call"));
-		RawConnection.header(block, "x", "y".repeat(12_000));
-		try (RawConnection connection = this.attacked.connect().preface()) {
-			connection.frame(RawConnection.HEADERS, RawConnection.END_HEADERS, 1, block.toByteArray());
+		try (RawConnection connection = this.attacked.connect().greet()) {
+			connection.write(RawConnection.frameBytes(FrameType.CALL, 1, new byte[] { -1, -1, -1 }));
 			connection.readToEnd();
 		}
-		this.attacked.assertUnharmed();
+		assertRejected(this.attacked);
 	}
 
 	@Test
-	void connectionThatSendsEndlessHeadersIsClosed() throws IOException {
-		byte[] part = new byte[16_000];
-		Arrays.fill(part, (byte) 'x');
-		try (RawConnection connection = this.attacked.connect().preface()) {
-			connection.frame(RawConnection.HEADERS, 0, 1, RawConnection.callHeaders("/any/Thing"));
-			int sent = 0;
-			while (sent < 100_000 && connection.frame(RawConnection.CONTINUATION, 0, 1, part)) {
-				sent++;
+	void totalSizeOfIncompleteFramesIsLimitedAcrossConnections() throws IOException {
+		PortLimits usual = PortLimits.DEFAULT;
+		Duration never = Duration.ofHours(1);
+		try (AttackedPort small = new AttackedPort(
+				new PortLimits(usual.messageBytes(), 10, 10, usual.handshake(), never, never, 500_000))) {
+			// The second round shows that closed connections have released their share.
+			for (int round = 1; round <= 2; round++) {
+				try (RawConnection first = small.connect().greet(); RawConnection second = small.connect().greet()) {
+					for (RawConnection connection : List.of(first, second)) {
+						connection.write(RawConnection.header(400_000, FrameType.CALL, 1));
+						connection.write(new byte[390_000]);
+					}
+					long expected = round;
+					Loopback.soon().until(() -> Loopback.refused(small.port()) == expected);
+					assertThat(small.isClientFromBeforeUp()).isTrue();
+				}
+				Loopback.soon().until(() -> small.port().stats().connections() == 1);
 			}
-			assertThat(sent).isLessThan(100_000);
-			connection.readToEnd();
+			assertThat(Loopback.refused(small.port())).isEqualTo(2);
 		}
-		this.attacked.assertUnharmed();
 	}
 
-	private static long usedMemory() {
-		System.gc();
-		return Runtime.getRuntime().totalMemory() - Runtime.getRuntime().freeMemory();
+	@Test
+	void connectionIsClosedWhenALargeFrameRemainsIncomplete() throws IOException {
+		Duration never = Duration.ofHours(1);
+		try (AttackedPort hasty = new AttackedPort(Loopback.limits(never, never, Duration.ofMillis(300)));
+				RawConnection connection = hasty.connect().greet()) {
+			connection.write(RawConnection.header(400_000, FrameType.CALL, 1));
+			connection.write(new byte[100_000]);
+			connection.readToEnd();
+			assertRejected(hasty);
+		}
+	}
+
+	private static void assertRejected(AttackedPort port) {
+		assertThat(port.port().stats().refused()).containsEntry(ConnectionRefusal.HOSTILE, 1L);
+		port.assertUnharmed();
 	}
 
 }

@@ -1,7 +1,6 @@
 package io.submarine.cluster.internal.transport;
 
 import java.io.IOException;
-import java.nio.charset.StandardCharsets;
 
 import io.submarine.cluster.internal.protocol.Connection;
 import io.submarine.cluster.internal.stats.ServerStats.ConnectionRefusal;
@@ -27,23 +26,19 @@ class PortStatsTests {
 
 	@Test
 	void sentAndReceivedBytesAreCountedAtTheSocketLevel() throws IOException {
-		// HTTP/2 does not allow a ping as the first frame, so the port responds and
-		// closes the connection.
-		byte[] request = ("PRI * HTTP/2.0\r\n\r\nSM\r\n\r\n" + "\0\0\b\6\0\0\0\0\0" + "12345678")
-			.getBytes(StandardCharsets.US_ASCII);
+		// The port responds to the wrong cluster name and closes the connection.
+		byte[] request = RawConnection.greetingBytes(RawConnection.greeting("other"));
 		try (RawConnection connection = new RawConnection(this.port)) {
 			connection.write(request);
 			byte[] answer = connection.readToEnd();
-			// The port's first frame is not counted, because it is written before the
-			// monitor is installed.
-			assertThat(this.port.stats().sentBytes()).isPositive().isBetween(answer.length - 64L, (long) answer.length);
+			assertThat(this.port.stats().sentBytes()).isPositive().isEqualTo(answer.length);
 			assertThat(this.port.stats().receivedBytes()).isEqualTo(request.length);
 		}
 	}
 
 	@Test
 	void openAndRejectedConnectionsAreCounted() throws IOException {
-		// New connections cannot evict a connection that has already made a call.
+		// New connections cannot evict a connection that has been accepted.
 		Connection first = this.loopback.connected(this.port);
 		for (int i = 0; i < 3; i++) {
 			try (RawConnection more = new RawConnection(this.port)) {

@@ -1,38 +1,28 @@
 package io.submarine.cluster.internal.transport;
 
+import com.google.common.primitives.Bytes;
+import com.google.common.primitives.Ints;
+import com.google.protobuf.MessageLite;
+import io.submarine.cluster.internal.protocol.Greeting;
+import io.submarine.cluster.internal.protocol.GreetingReply;
+import io.submarine.cluster.internal.protocol.GreetingReply.Verdict;
+import io.submarine.cluster.internal.transport.frame.FrameType;
+
 import java.io.ByteArrayOutputStream;
 import java.io.Closeable;
+import java.io.DataInputStream;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.Socket;
 import java.net.SocketException;
 import java.net.SocketTimeoutException;
 import java.nio.ByteBuffer;
-import java.nio.charset.StandardCharsets;
-import java.util.function.BiPredicate;
+import java.util.zip.CRC32C;
 
-/** A socket to the port, with the few parts of HTTP/2 that an attack needs. */
+import static org.assertj.core.api.Assertions.assertThat;
+
+/** A socket to the port, which sends any bytes and any frames. */
 public final class RawConnection implements Closeable {
-
-	static final int DATA = 0;
-
-	static final int HEADERS = 1;
-
-	static final int PRIORITY = 2;
-
-	static final int RST_STREAM = 3;
-
-	static final int SETTINGS = 4;
-
-	static final int PING = 6;
-
-	static final int CONTINUATION = 9;
-
-	private static final int GO_AWAY = 7;
-
-	private static final int END_STREAM = 1;
-
-	static final int END_HEADERS = 4;
 
 	private static final int TIMEOUT_MILLIS = 60_000;
 
@@ -62,36 +52,32 @@ public final class RawConnection implements Closeable {
 		}
 	}
 
-	boolean frame(int type, int flags, int stream, byte[] payload) throws IOException {
-		return write(frameBytes(type, flags, stream, payload));
+	boolean frame(int type, long id, MessageLite message) throws IOException {
+		return write(frameBytes(type, id, message.toByteArray()));
 	}
 
-	/** Sends the HTTP/2 client connection preface. */
-	RawConnection preface() throws IOException {
-		write(greeting());
+	boolean frame(int type, long id) throws IOException {
+		return write(frameBytes(type, id, new byte[0]));
+	}
+
+	/** Sends a greeting that the port accepts, and waits for the response. */
+	RawConnection greet() throws IOException {
+		write(greetingBytes(greeting(Loopback.CLUSTER)));
+		assertThat(GreetingReply.parseFrom(read(FrameType.GREETING)).getVerdict()).isEqualTo(Verdict.ACCEPTED);
 		return this;
 	}
 
-	private static byte[] greeting() {
-		ByteArrayOutputStream greeting = new ByteArrayOutputStream();
-		greeting.writeBytes("PRI * HTTP/2.0\r\n\r\nSM\r\n\r\n".getBytes(StandardCharsets.US_ASCII));
-		greeting.writeBytes(frameBytes(SETTINGS, 0, 0, new byte[0]));
-		return greeting.toByteArray();
+	static Greeting.Builder greeting(String cluster) {
+		return Greeting.newBuilder().setOldestVersion(1).setNewestVersion(1).setCluster(cluster).setMember("attacker");
 	}
 
-	/** All bytes that a client sends for one call. */
-	public static byte[] conversation(String cluster, String path, byte[] message) throws IOException {
-		ByteArrayOutputStream all = new ByteArrayOutputStream();
-		all.writeBytes(greeting());
-		all.writeBytes(frameBytes(HEADERS, END_HEADERS, 1, callHeaders(cluster, path)));
-		all.writeBytes(frameBytes(DATA, END_STREAM, 1,
-				ByteBuffer.allocate(5 + message.length).put((byte) 0).putInt(message.length).put(message).array()));
-		return all.toByteArray();
+	static byte[] greetingBytes(Greeting.Builder greeting) {
+		return frameBytes(FrameType.GREETING, 0, greeting.build().toByteArray());
 	}
 
-	/** Starts a call with headers that the port accepts. */
-	boolean call(int stream) throws IOException {
-		return frame(HEADERS, END_HEADERS, stream, callHeaders("/submarine.cluster.v1.Cluster/Call"));
+	/** All bytes that a client sends for one request. */
+	public static byte[] conversation(String cluster, int type, byte[] message) {
+		return Bytes.concat(greetingBytes(greeting(cluster)), frameBytes(type, 1, message));
 	}
 
 	/** Reads until the other side closes; fails if it does not. */
@@ -114,85 +100,31 @@ public final class RawConnection implements Closeable {
 		return all.toByteArray();
 	}
 
-	/** Reads frames until the other side ends a stream. */
-	void awaitEnd(int stream) throws IOException {
-		awaitFrame(stream, (type, flags) -> type == RST_STREAM || (type == HEADERS && (flags & END_STREAM) != 0));
-	}
-
-	/**
-	 * Reads frames until the peer sends GOAWAY, which means that it accepts no more
-	 * calls.
-	 */
-	void awaitGoAway() throws IOException {
-		awaitFrame(0, (type, flags) -> type == GO_AWAY);
-	}
-
-	private void awaitFrame(int stream, BiPredicate<Integer, Integer> wanted) throws IOException {
+	/** Skips frames until one has the given type, and returns its payload. */
+	byte[] read(int type) throws IOException {
+		DataInputStream in = new DataInputStream(this.socket.getInputStream());
 		while (true) {
-			ByteBuffer header = ByteBuffer.wrap(this.socket.getInputStream().readNBytes(9));
-			if (header.remaining() < 9) {
-				throw new AssertionError("closed before the frame came");
-			}
-			int lengthAndType = header.getInt();
-			int flags = header.get();
-			int id = header.getInt() & 0x7fffffff;
-			this.socket.getInputStream().readNBytes(lengthAndType >>> 8);
-			if (id == stream && wanted.test(lengthAndType & 0xff, flags)) {
-				return;
+			int length = in.readInt();
+			int found = in.readUnsignedByte();
+			in.skipNBytes(Long.BYTES);
+			byte[] payload = in.readNBytes(length);
+			in.skipNBytes(Integer.BYTES);
+			if (found == type) {
+				return payload;
 			}
 		}
 	}
 
-	static byte[] frameBytes(int type, int flags, int stream, byte[] payload) {
-		return ByteBuffer.allocate(9 + payload.length)
-			.put((byte) (payload.length >> 16))
-			.putShort((short) payload.length)
-			.put((byte) type)
-			.put((byte) flags)
-			.putInt(stream)
-			.put(payload)
-			.array();
+	/** Encodes a frame independently of the library, which also pins the wire format. */
+	public static byte[] frameBytes(int type, long id, byte[] payload) {
+		byte[] content = Bytes.concat(header(payload.length, type, id), payload);
+		CRC32C checksum = new CRC32C();
+		checksum.update(content);
+		return Bytes.concat(content, Ints.toByteArray((int) checksum.getValue()));
 	}
 
-	static byte[] callHeaders(String path) throws IOException {
-		return callHeaders(Loopback.CLUSTER, path);
-	}
-
-	private static byte[] callHeaders(String cluster, String path) throws IOException {
-		ByteArrayOutputStream block = new ByteArrayOutputStream();
-		header(block, ":method", "POST");
-		header(block, ":scheme", "http");
-		header(block, ":path", path);
-		header(block, ":authority", "localhost");
-		header(block, "te", "trailers");
-		header(block, "content-type", "application/grpc");
-		header(block, "submarine-cluster", cluster);
-		header(block, "submarine-caller", "attacker");
-		return block.toByteArray();
-	}
-
-	/** Writes an HPACK literal header field without indexing. */
-	static void header(ByteArrayOutputStream block, String name, String value) throws IOException {
-		block.write(0);
-		string(block, name);
-		string(block, value);
-	}
-
-	private static void string(ByteArrayOutputStream block, String text) throws IOException {
-		int length = text.length();
-		if (length < 127) {
-			block.write(length);
-		}
-		else {
-			block.write(127);
-			int rest = length - 127;
-			while (rest >= 128) {
-				block.write((rest & 127) | 128);
-				rest >>>= 7;
-			}
-			block.write(rest);
-		}
-		block.write(text.getBytes(StandardCharsets.US_ASCII));
+	public static byte[] header(int length, int type, long id) {
+		return ByteBuffer.allocate(13).putInt(length).put((byte) type).putLong(id).array();
 	}
 
 	@Override

@@ -45,7 +45,7 @@ class SharedSecretTests {
 	@ParameterizedTest
 	@ValueSource(strings = { "b\u00fccher-m\u00fcller-1", "\u8ba2\u5355-\ud83d\ude80", " my shop\t", "100%-%41" })
 	void callerWithAnyNameIsServed(String name) {
-		try (GrpcConnector connector = new GrpcConnector(Loopback.CLUSTER, name, Secrets.settings(OLD))) {
+		try (NetworkConnector connector = new NetworkConnector(Loopback.CLUSTER, name, Secrets.settings(OLD))) {
 			Loopback.ask(connector.connect(Loopback.address(this.loopback.port(this.service))));
 		}
 		assertThat(this.service.requests).isNotEmpty();

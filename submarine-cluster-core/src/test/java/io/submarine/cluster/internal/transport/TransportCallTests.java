@@ -1,13 +1,17 @@
 package io.submarine.cluster.internal.transport;
 
+import java.io.IOException;
+import java.io.UncheckedIOException;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.LongStream;
 
+import com.google.common.primitives.Bytes;
 import com.google.protobuf.ByteString;
 import io.submarine.cluster.internal.protocol.CallReply;
 import io.submarine.cluster.internal.protocol.CallRequest;
@@ -15,12 +19,13 @@ import io.submarine.cluster.internal.protocol.Command;
 import io.submarine.cluster.internal.protocol.Connection;
 import io.submarine.cluster.internal.protocol.Put;
 import io.submarine.cluster.internal.protocol.Refusal;
+import io.submarine.cluster.internal.transport.frame.FrameType;
+import io.submarine.cluster.internal.transport.guard.PortLimits;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException;
 
 @Tag("server")
 class TransportCallTests {
@@ -29,8 +34,8 @@ class TransportCallTests {
 	 * The connect timeout is long because connecting can be slow on a busy machine, which
 	 * would make the first calls fail.
 	 */
-	private final Loopback loopback = new Loopback(Loopback.settings(new LinkSettings(Duration.ofMinutes(1),
-			LinkSettings.DEFAULT.pingInterval(), LinkSettings.DEFAULT.pingTimeout())));
+	private final Loopback loopback = new Loopback(
+			Loopback.settings(new LinkSettings(Duration.ofMinutes(1), LinkSettings.DEFAULT.silence())));
 
 	@AfterEach
 	void closeAll() {
@@ -90,11 +95,11 @@ class TransportCallTests {
 	}
 
 	@Test
-	void queuedRequestsAndResponsesAreBatchedIntoFewerGrpcMessages() throws InterruptedException {
-		CountingMessages counting = new CountingMessages();
+	void queuedRequestsShareAWrite() throws InterruptedException {
+		CountingWrites counting = new CountingWrites();
 		ScriptedService service = ScriptedService.answering();
 		ClusterPort port = this.loopback.port(service);
-		Connection connection = this.loopback.connect(Loopback.address(port), Loopback.settings(counting));
+		Connection connection = this.loopback.connect(Loopback.address(port), counting.settings());
 		Loopback.ask(connection);
 		// Block the connection's thread until all calls are queued, so that batching does
 		// not depend on the speed of the caller.
@@ -122,43 +127,40 @@ class TransportCallTests {
 		}
 		Loopback.soon().until(() -> inbox.size() == 10_000);
 		assertThat(inbox.failures).isEmpty();
-		assertThat(counting.sent()).isBetween(1, 2_500);
-		assertThat(counting.received()).isBetween(1, 2_500);
+		assertThat(counting.sent()).isBetween(1, 100);
 	}
 
 	@Test
 	void singleRequestIsSentWithoutWaitingForABatch() {
-		CountingMessages counting = new CountingMessages();
+		CountingWrites counting = new CountingWrites();
 		ClusterPort port = this.loopback.port(ScriptedService.answering());
-		Connection connection = this.loopback.connect(Loopback.address(port), Loopback.settings(counting));
+		Connection connection = this.loopback.connect(Loopback.address(port), counting.settings());
 		Loopback.ask(connection);
 		counting.reset();
 		for (int i = 0; i < 10; i++) {
 			Loopback.ask(connection);
 		}
 		assertThat(counting.sent()).isEqualTo(10);
-		assertThat(counting.received()).isEqualTo(10);
 	}
 
 	@Test
 	void requestBatchesAreLimitedInSize() {
-		CountingMessages counting = new CountingMessages();
+		CountingWrites counting = new CountingWrites();
 		ClusterPort port = this.loopback.port(ScriptedService.answering());
-		Connection connection = this.loopback.connect(Loopback.address(port), Loopback.settings(counting));
+		Connection connection = this.loopback.connect(Loopback.address(port), counting.settings());
 		Inbox inbox = new Inbox();
 		for (long id = 0; id < 300; id++) {
 			connection.call(large(id, 20_000), inbox);
 		}
 		Loopback.soon().until(() -> inbox.size() == 300);
 		assertThat(inbox.failures).isEmpty();
-		assertThat(counting.largestSent()).isBetween(20_000, OutgoingQueue.MESSAGE_BYTES + 1_000);
+		assertThat(counting.largestSent()).isBetween(20_000, 100_000);
 	}
 
 	@Test
 	void requestsFailWithoutBeingSentWhenPendingBytesExceedTheLimit() {
 		LinkSettings tight = new LinkSettings(LinkSettings.DEFAULT.connectTimeout(),
-				LinkSettings.DEFAULT.reconnectInterval(), LinkSettings.DEFAULT.pingInterval(),
-				LinkSettings.DEFAULT.pingTimeout(), 100_000);
+				LinkSettings.DEFAULT.reconnectInterval(), LinkSettings.DEFAULT.silence(), 100_000);
 		ScriptedService service = ScriptedService.silent();
 		Connection connection = this.loopback.connect(Loopback.address(this.loopback.port(service)),
 				Loopback.settings(tight));
@@ -172,11 +174,34 @@ class TransportCallTests {
 	}
 
 	@Test
-	void idOfAPendingRequestCannotBeReused() {
-		Connection connection = this.loopback.connected(this.loopback.port(ScriptedService.silentAfter(1)));
-		connection.call(Loopback.request(3), new Inbox());
-		assertThatIllegalArgumentException().isThrownBy(() -> connection.call(Loopback.request(3), new Inbox()))
-			.withMessageContaining("3");
+	void serverStopsReadingWhileTheCallerDoesNotReadItsResponses() throws IOException {
+		CallReply large = CallReply.newBuilder()
+			.setRefusal(Refusal.newBuilder().setMessage("x".repeat(10_000)))
+			.build();
+		ScriptedService service = new ScriptedService((request, receiver) -> receiver.onReply(large));
+		ClusterPort port = this.loopback.port(service);
+		Connection other = this.loopback.connected(port);
+		int count = 10_000;
+		byte[] request = RawConnection.frameBytes(FrameType.CALL, 1, large(1, 200).toByteArray());
+		try (RawConnection slow = new RawConnection(port).greet()) {
+			CompletableFuture<Boolean> written = CompletableFuture.supplyAsync(() -> {
+				try {
+					return slow.write(Bytes.concat(Collections.nCopies(count, request).toArray(byte[][]::new)));
+				}
+				catch (IOException ex) {
+					throw new UncheckedIOException(ex);
+				}
+			}, Thread.ofPlatform()::start);
+			Loopback.soon().until(() -> service.requests.size() > PortLimits.REQUESTS_PER_CONNECTION);
+			for (int i = 0; i < 20; i++) {
+				Loopback.ask(other);
+			}
+			assertThat(service.requests.size()).isLessThan(count / 2);
+			for (int i = 0; i < count; i++) {
+				assertThat(slow.read(FrameType.RESPONSE)).hasSize(large.getSerializedSize());
+			}
+			assertThat(written).succeedsWithin(Duration.ofMinutes(1)).isEqualTo(true);
+		}
 	}
 
 	@Test

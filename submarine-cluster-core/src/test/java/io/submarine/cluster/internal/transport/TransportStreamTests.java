@@ -13,6 +13,7 @@ import io.submarine.cluster.internal.protocol.LinkException;
 import io.submarine.cluster.internal.protocol.ScanPage;
 import io.submarine.cluster.internal.protocol.ScanRequest;
 import io.submarine.cluster.internal.protocol.StreamCall;
+import io.submarine.cluster.internal.transport.frame.FrameType;
 import io.submarine.cluster.internal.transport.guard.PortLimits;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -84,7 +85,7 @@ class TransportStreamTests {
 		for (int i = 0; i < 50; i++) {
 			Loopback.ask(this.connection);
 		}
-		long pagesInWindow = ReconnectingChannel.WINDOW_BYTES / (64 * 1024);
+		long pagesInWindow = FrameType.WINDOW_BYTES / (64 * 1024);
 		assertThat(source.requested.get()).isLessThanOrEqualTo(pagesInWindow + 4);
 		scan.request(200);
 		Loopback.soon().until(() -> inbox.parts.size() == 201);
@@ -151,7 +152,7 @@ class TransportStreamTests {
 
 	@Test
 	void streamsBeyondTheLimitFailInsteadOfWaiting() {
-		int limit = PortLimits.CALLS_PER_CONNECTION;
+		int limit = PortLimits.STREAMS_PER_CONNECTION + 1;
 		List<StreamInbox<FeedChunk>> inboxes = new ArrayList<>();
 		for (int i = 0; i < limit; i++) {
 			StreamInbox<FeedChunk> inbox = new StreamInbox<>();
@@ -164,6 +165,43 @@ class TransportStreamTests {
 			.satisfies((failure) -> assertThat(failure).hasMessageContaining("streams"));
 		assertThat(inboxes.get(0).failures).isEmpty();
 		Loopback.ask(this.connection);
+	}
+
+	@Test
+	void endedAndCanceledStreamsFreeTheirPlaces() {
+		for (int i = 0; i < 2 * PortLimits.STREAMS_PER_CONNECTION + 2; i++) {
+			StreamInbox<FeedChunk> inbox = new StreamInbox<>();
+			this.service.feeds.clear();
+			StreamCall call = this.connection.feed(FeedRequest.getDefaultInstance(), inbox);
+			StreamSource<FeedChunk> source = feed();
+			if (i % 2 == 0) {
+				call.cancel();
+			}
+			else {
+				source.receiver.onEnd();
+			}
+			Loopback.soon().until(() -> source.cancelled.get() + inbox.ends.get() == 1);
+		}
+		assertThat(Loopback.refused(this.port)).isZero();
+	}
+
+	@Test
+	void exceptionInAReceiverFailsOnlyItsStream() {
+		StreamInbox<FeedChunk> inbox = new StreamInbox<>() {
+
+			@Override
+			public void onNext(FeedChunk part) {
+				throw new IllegalStateException("broken on purpose");
+			}
+
+		};
+		this.connection.feed(FeedRequest.getDefaultInstance(), inbox).request(1);
+		StreamSource<FeedChunk> source = feed();
+		source.receiver.onNext(chunk(1));
+		Loopback.soon().until(() -> inbox.failures.size() == 1 && source.cancelled.get() == 1);
+		Inbox other = new Inbox();
+		this.connection.call(Loopback.request(1), other);
+		Loopback.soon().until(() -> other.replies.size() == 1);
 	}
 
 	private StreamSource<FeedChunk> feed() {

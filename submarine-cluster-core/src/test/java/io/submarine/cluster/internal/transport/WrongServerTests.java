@@ -1,21 +1,17 @@
 package io.submarine.cluster.internal.transport;
 
+import java.net.InetAddress;
+import java.time.Duration;
 import java.util.List;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
-import java.util.concurrent.atomic.AtomicInteger;
-import java.util.logging.Handler;
-import java.util.logging.LogRecord;
-import java.util.logging.Logger;
 import java.util.stream.Stream;
 
-import io.grpc.CallOptions;
-import io.grpc.Channel;
-import io.grpc.ClientCall;
-import io.grpc.ClientInterceptor;
-import io.grpc.MethodDescriptor;
+import io.netty.channel.EventLoop;
 import io.submarine.cluster.ServerAddress;
 import io.submarine.cluster.internal.protocol.Connection;
 import io.submarine.cluster.internal.protocol.ServerReport;
+import io.submarine.cluster.internal.security.Identity;
 import io.submarine.cluster.internal.support.concurrent.Clock;
 import io.submarine.cluster.internal.support.concurrent.TimeoutExtension;
 import io.submarine.cluster.internal.transport.raft.RaftTransport;
@@ -84,42 +80,25 @@ class WrongServerTests {
 	}
 
 	@Test
-	void unresolvableHostIsRetriedWithoutGrpcLoggingTheFailure() {
-		List<String> lines = new CopyOnWriteArrayList<>();
-		Handler handler = new Handler() {
-
-			@Override
-			public void publish(LogRecord line) {
-				lines.add(line.getMessage());
-			}
-
-			@Override
-			public void flush() {
-			}
-
-			@Override
-			public void close() {
-			}
-
-		};
-		Logger grpc = Logger.getLogger("io.grpc.internal.ManagedChannelImpl");
-		grpc.addHandler(handler);
-		this.loopback.atEnd(() -> grpc.removeHandler(handler));
-		AtomicInteger attempts = new AtomicInteger();
+	void unresolvableHostIsNamedAsTheCause() {
 		Connection client = this.loopback.connect(new ServerAddress("stopped.invalid", 6060),
-				Loopback.settings(new ClientInterceptor() {
-
-					@Override
-					public <Q, R> ClientCall<Q, R> interceptCall(MethodDescriptor<Q, R> method, CallOptions options,
-							Channel next) {
-						attempts.incrementAndGet();
-						return next.newCall(method, options);
-					}
-
-				}));
+				TransportSettings.DEFAULT);
 		awaitFailure(client, "cannot resolve the host name stopped.invalid");
-		Loopback.soon().until(() -> attempts.get() > 2);
-		assertThat(lines).noneMatch((line) -> line.contains("resolve"));
+	}
+
+	@Test
+	void nextAddressOfAHostIsTriedWhenTheFirstRefusesConnections() throws Exception {
+		ServerAddress server = Loopback.address(this.loopback.port(this.service));
+		CompletableFuture<String> outcome = new CompletableFuture<>();
+		try (EventLoops loops = new EventLoops(1)) {
+			EventLoop loop = loops.next();
+			ConnectionAttempt attempt = new ConnectionAttempt(server, new Identity(Loopback.CLUSTER, "test", false), 1,
+					loop, TransportSettings.DEFAULT, () -> outcome.complete("connected"),
+					(failure) -> outcome.complete(failure.message()));
+			List<InetAddress> addresses = List.of(InetAddress.getByName("::1"), InetAddress.getByName(server.host()));
+			loop.execute(() -> attempt.connect(addresses));
+			assertThat(outcome).succeedsWithin(Duration.ofMinutes(1)).isEqualTo("connected");
+		}
 	}
 
 	private static void awaitFailure(Connection client, String reason) {

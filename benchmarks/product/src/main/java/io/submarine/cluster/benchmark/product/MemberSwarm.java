@@ -27,7 +27,7 @@ import io.submarine.cluster.internal.protocol.LeaseGrant;
 import io.submarine.cluster.internal.protocol.Put;
 import io.submarine.cluster.internal.security.ConnectionSecurity;
 import io.submarine.cluster.internal.store.MetadataTemplates;
-import io.submarine.cluster.internal.transport.GrpcConnector;
+import io.submarine.cluster.internal.transport.NetworkConnector;
 import io.submarine.cluster.internal.transport.LinkSettings;
 import io.submarine.cluster.internal.transport.TransportSettings;
 import io.submarine.cluster.internal.transport.guard.PortLimits;
@@ -79,9 +79,9 @@ public final class MemberSwarm {
 			.mapToObj((number) -> ProductClient.start(name + "-" + number, servers))
 			.toList();
 		LinkSettings usual = LinkSettings.DEFAULT;
-		this.connector = new GrpcConnector(ProductClient.CLUSTER, name,
+		this.connector = new NetworkConnector(ProductClient.CLUSTER, name,
 				new TransportSettings(PortLimits.DEFAULT, new LinkSettings(usual.connectTimeout(), LOOK,
-						usual.pingInterval(), usual.pingTimeout(), usual.maximumPendingBytes()),
+						usual.silence(), usual.maximumPendingBytes()),
 						ConnectionSecurity.NONE));
 	}
 

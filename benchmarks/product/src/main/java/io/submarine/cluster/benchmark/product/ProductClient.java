@@ -8,7 +8,7 @@ import io.submarine.cluster.benchmark.client.ClientProgram;
 import io.submarine.cluster.internal.client.ClientSettings;
 import io.submarine.cluster.internal.client.RoutedClusterClient;
 import io.submarine.cluster.internal.store.MetadataTemplates;
-import io.submarine.cluster.internal.transport.GrpcConnector;
+import io.submarine.cluster.internal.transport.NetworkConnector;
 import io.submarine.cluster.internal.transport.TransportSettings;
 import io.submarine.cluster.metadata.AsyncClusterMetadataOperations;
 
@@ -32,7 +32,7 @@ public final class ProductClient {
 
 	static RoutedClusterClient start(String name, List<ServerAddress> servers) {
 		RoutedClusterClient client = new RoutedClusterClient(ClientSettings.of(CLUSTER, name, servers),
-				new GrpcConnector(CLUSTER, name, TransportSettings.DEFAULT), null);
+				new NetworkConnector(CLUSTER, name, TransportSettings.DEFAULT), null);
 		client.start();
 		return client;
 	}

@@ -18,7 +18,7 @@ import io.submarine.cluster.internal.server.replicated.JRaftClusterServer;
 import io.submarine.cluster.internal.server.replicated.ServerSettings;
 import io.submarine.cluster.internal.server.storage.SnapshotPolicy;
 import io.submarine.cluster.internal.server.write.GroupCommit;
-import io.submarine.cluster.internal.transport.GrpcConnector;
+import io.submarine.cluster.internal.transport.NetworkConnector;
 import io.submarine.cluster.internal.transport.LinkSettings;
 import io.submarine.cluster.internal.transport.TransportSettings;
 import io.submarine.cluster.internal.transport.guard.PortLimits;
@@ -46,7 +46,7 @@ public final class ProductServer {
 		server.applicationReady();
 		RoutedClusterClient client = new RoutedClusterClient(
 				ClientSettings.of(ProductClient.CLUSTER, self.toString(), peers),
-				new GrpcConnector(ProductClient.CLUSTER, self.toString(), TransportSettings.DEFAULT), server.local());
+				new NetworkConnector(ProductClient.CLUSTER, self.toString(), TransportSettings.DEFAULT), server.local());
 		client.start();
 		ServerProgram.run(() -> status(server.view()),
 				Map.of("heartbeats", (request) -> Message.of("done").with("heartbeats", server.heartbeats()), "writes",

@@ -8,7 +8,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CopyOnWriteArrayList;
-import java.util.logging.Logger;
 import java.util.stream.Stream;
 
 import com.tngtech.archunit.core.domain.JavaClasses;
@@ -39,7 +38,6 @@ import org.springframework.context.ConfigurableApplicationContext;
 import org.springframework.context.annotation.Bean;
 import org.springframework.scheduling.annotation.EnableScheduling;
 import org.springframework.scheduling.annotation.Scheduled;
-import org.springframework.test.util.ReflectionTestUtils;
 import org.springframework.web.client.RestClient;
 
 import static org.assertj.core.api.Assertions.assertThat;
@@ -182,22 +180,6 @@ class SpringBootVersionTests {
 	@Test
 	void protobufDoesNotWarnAboutTheMessagesOfJRaft(CapturedOutput log) {
 		assertThat(log).doesNotContain("com.alipay.sofa.jraft.rpc.RpcRequests");
-	}
-
-	/** The library filters these loggers by name, which has no effect after a rename. */
-	@Test
-	void loggersWithWhichGrpcReportsMalformedCallsAreFiltered() throws ClassNotFoundException {
-		// The port installs the filters when the first connection arrives.
-		try (ConfigurableApplicationContext other = startClient()) {
-			other.getBean(Cluster.class).metadata().put("connected", true);
-		}
-		assertThat(List.of(grpcLogger("NettyServerStream", "log"), grpcLogger("NettyServerHandler", "logger"),
-				grpcLogger("NettyServerTransport", "connectionLog")))
-			.allMatch((logger) -> logger.getFilter() != null);
-	}
-
-	private static Logger grpcLogger(String type, String field) throws ClassNotFoundException {
-		return (Logger) ReflectionTestUtils.getField(Class.forName("io.grpc.netty." + type), field);
 	}
 
 	/**

@@ -121,8 +121,8 @@ class FootprintBudgetTests {
 	}
 
 	@Test
-	void grpcAndNettyAreNotLoaded() {
-		assertThat(loaded.stream().filter((name) -> name.matches("io\\.(grpc|netty)\\..*"))).isEmpty();
+	void nettyIsNotLoaded() {
+		assertThat(loaded.stream().filter((name) -> name.startsWith("io.netty."))).isEmpty();
 	}
 
 	/**

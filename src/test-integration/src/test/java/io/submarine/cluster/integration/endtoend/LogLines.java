@@ -18,7 +18,7 @@ record LogLines(List<String> lines) {
 	static final String PROPERTY = "logging.pattern.console=LINE|%p|%logger|%m%n";
 
 	/** Loggers of this library and its dependencies. */
-	private static final Set<String> OURS = Set.of("io.submarine.cluster.", "com.alipay.", "io.grpc.", "io.netty.",
+	private static final Set<String> OURS = Set.of("io.submarine.cluster.", "com.alipay.", "io.netty.",
 			"com.google.protobuf");
 
 	static LogLines of(Path log) throws IOException {

@@ -21,7 +21,7 @@ import io.submarine.cluster.integration.processes.TestFolder;
 import io.submarine.cluster.internal.client.ClientSettings;
 import io.submarine.cluster.internal.client.RoutedClusterClient;
 import io.submarine.cluster.internal.store.MetadataTemplates;
-import io.submarine.cluster.internal.transport.GrpcConnector;
+import io.submarine.cluster.internal.transport.NetworkConnector;
 import io.submarine.cluster.internal.transport.TransportSettings;
 import io.submarine.cluster.metadata.ClusterMetadataTemplate;
 import io.submarine.cluster.testing.FreePorts;
@@ -66,7 +66,7 @@ class PodOrderTests {
 	@Timeout(1200)
 	void statefulSetGrowsAndShrinksAndNoCallFails() throws Exception {
 		apply(3, 3);
-		try (GrpcConnector connector = new GrpcConnector(ClusterProcesses.CLUSTER, "client", TransportSettings.DEFAULT);
+		try (NetworkConnector connector = new NetworkConnector(ClusterProcesses.CLUSTER, "client", TransportSettings.DEFAULT);
 				RoutedClusterClient client = new RoutedClusterClient(
 						ClientSettings.of(ClusterProcesses.CLUSTER, "client", addresses(3)), connector, null)) {
 			client.start();

@@ -86,7 +86,7 @@ class UpgradeTests {
 		assertThat(second.call("count")).containsExactly("44");
 		assertThat(first.log() + second.log()).contains(UPGRADED);
 		third.resume();
-		third.awaitLogged("runs a newer release", INSTRUCTION);
+		first.awaitLogged("runs an earlier release", INSTRUCTION);
 
 		assertThat(third.upgrade().call("count")).containsExactly("45");
 		assertThat(this.builds.start(release, with(list, CLIENT)).awaitFailure()).contains("runs a newer release",

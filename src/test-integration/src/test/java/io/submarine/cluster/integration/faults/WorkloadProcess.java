@@ -18,7 +18,7 @@ import io.submarine.cluster.internal.client.ClientSettings;
 import io.submarine.cluster.internal.client.RoutedClusterClient;
 import io.submarine.cluster.internal.security.SharedSecret;
 import io.submarine.cluster.internal.store.MetadataTemplates;
-import io.submarine.cluster.internal.transport.GrpcConnector;
+import io.submarine.cluster.internal.transport.NetworkConnector;
 import io.submarine.cluster.internal.transport.TransportSettings;
 import io.submarine.cluster.metadata.ClusterMetadataTemplate;
 
@@ -78,7 +78,7 @@ record WorkloadProcess(OwnedProcess process, Path log) {
 				: plain;
 		RoutedClusterClient client = new RoutedClusterClient(
 				ClientSettings.of(ClusterProcesses.CLUSTER, "workload", servers),
-				new GrpcConnector(ClusterProcesses.CLUSTER, "workload", transport), null);
+				new NetworkConnector(ClusterProcesses.CLUSTER, "workload", transport), null);
 		client.start();
 		ClusterMetadataTemplate metadata = MetadataTemplates.of(client);
 		Workload load = new Workload().start(metadata, 1, 1);

@@ -20,7 +20,7 @@ import io.submarine.cluster.internal.client.ClientSettings;
 import io.submarine.cluster.internal.client.RoutedClusterClient;
 import io.submarine.cluster.internal.protocol.StatusReply;
 import io.submarine.cluster.internal.store.MetadataTemplates;
-import io.submarine.cluster.internal.transport.GrpcConnector;
+import io.submarine.cluster.internal.transport.NetworkConnector;
 import io.submarine.cluster.internal.transport.TransportSettings;
 import io.submarine.cluster.metadata.ClusterMetadataTemplate;
 import org.junit.jupiter.api.extension.AfterEachCallback;
@@ -62,7 +62,7 @@ public final class ClusterProcesses implements BeforeEachCallback, AfterEachCall
 	/** The actions that close the clients, in reverse order of creation. */
 	private final Deque<Runnable> clients = new ArrayDeque<>();
 
-	private final GrpcConnector probing = new GrpcConnector(CLUSTER, "probe", TransportSettings.DEFAULT);
+	private final NetworkConnector probing = new NetworkConnector(CLUSTER, "probe", TransportSettings.DEFAULT);
 
 	private final List<ServerAddress> addresses = new ArrayList<>();
 
@@ -262,7 +262,7 @@ public final class ClusterProcesses implements BeforeEachCallback, AfterEachCall
 	 * @return the client, which runs
 	 */
 	public RoutedClusterClient routedClient(String name) {
-		GrpcConnector connector = new GrpcConnector(CLUSTER, name, TransportSettings.DEFAULT);
+		NetworkConnector connector = new NetworkConnector(CLUSTER, name, TransportSettings.DEFAULT);
 		RoutedClusterClient client = new RoutedClusterClient(ClientSettings.of(CLUSTER, name, this.listed), connector,
 				null);
 		this.clients.push(connector::close);

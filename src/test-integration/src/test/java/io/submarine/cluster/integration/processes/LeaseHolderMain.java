@@ -8,7 +8,7 @@ import io.submarine.cluster.ServerAddress;
 import io.submarine.cluster.internal.client.ClientSettings;
 import io.submarine.cluster.internal.client.RoutedClusterClient;
 import io.submarine.cluster.internal.store.MetadataTemplates;
-import io.submarine.cluster.internal.transport.GrpcConnector;
+import io.submarine.cluster.internal.transport.NetworkConnector;
 import io.submarine.cluster.internal.transport.TransportSettings;
 import io.submarine.cluster.metadata.ClusterLease;
 import io.submarine.cluster.metadata.ClusterMetadataTemplate;
@@ -43,7 +43,7 @@ public final class LeaseHolderMain {
 		RoutedClusterClient client = new RoutedClusterClient(
 				ClientSettings.of(ClusterProcesses.CLUSTER, "holder",
 						Arrays.stream(arguments[0].split(",")).map(ServerAddress::parse).toList()),
-				new GrpcConnector(ClusterProcesses.CLUSTER, "holder", TransportSettings.DEFAULT), null);
+				new NetworkConnector(ClusterProcesses.CLUSTER, "holder", TransportSettings.DEFAULT), null);
 		System.out.println(CLOCK + System.currentTimeMillis());
 		client.start();
 		new LeaseHolderMain(MetadataTemplates.of(client).withTimeout(TIMEOUT), arguments[1]).hold();

@@ -22,16 +22,20 @@ import com.alipay.sofa.jraft.option.NodeOptions;
 import com.alipay.sofa.jraft.option.RaftOptions;
 import com.alipay.sofa.jraft.storage.LogStorage;
 import com.alipay.sofa.jraft.storage.RaftMetaStorage;
-import io.grpc.CallOptions;
-import io.grpc.Channel;
-import io.grpc.ClientCall;
-import io.grpc.ClientInterceptor;
-import io.grpc.ForwardingClientCall.SimpleForwardingClientCall;
-import io.grpc.MethodDescriptor;
 import org.slf4j.LoggerFactory;
 import org.slf4j.Marker;
 
+import io.netty.channel.Channel;
+import io.netty.channel.ChannelHandlerContext;
+import io.netty.channel.ChannelOutboundHandlerAdapter;
+import io.netty.channel.ChannelPromise;
+import io.submarine.cluster.ServerAddress;
+import io.submarine.cluster.internal.security.AuthenticationContext;
+import io.submarine.cluster.internal.security.ConnectionSecurity;
+import io.submarine.cluster.internal.security.Identity;
 import io.submarine.cluster.internal.support.concurrent.LogQueue;
+import io.submarine.cluster.internal.transport.frame.FrameEncoder.Batch;
+import io.submarine.cluster.internal.transport.frame.FrameType;
 
 /**
  * Halts a server process, or cuts it off from the other servers, exactly at a
@@ -251,30 +255,42 @@ public record ServerFaults(Path folder, String server) {
 	}
 
 	/**
-	 * Returns an interceptor that drops the outgoing requests of this server if the
-	 * sender or the receiver is partitioned.
+	 * Returns connections without authentication, which drop the requests of this server
+	 * while the sender or the receiver is partitioned.
 	 */
-	ClientInterceptor links() {
-		return new ClientInterceptor() {
+	ConnectionSecurity links() {
+		return new ConnectionSecurity() {
 
 			@Override
-			public <Q, A> ClientCall<Q, A> interceptCall(MethodDescriptor<Q, A> method, CallOptions options,
-					Channel next) {
-				ServerFaults receiver = new ServerFaults(folder(), next.authority());
-				return new SimpleForwardingClientCall<>(next.newCall(method, options)) {
+			public void accept(Channel channel, AuthenticationContext connection) {
+				NONE.accept(channel, connection);
+			}
+
+			@Override
+			public void connect(Channel channel, Identity self, ServerAddress address) {
+				ServerFaults receiver = new ServerFaults(folder(), address.toString());
+				channel.pipeline().addLast(new ChannelOutboundHandlerAdapter() {
 
 					@Override
-					public void sendMessage(Q message) {
-						if (!isCutFrom(receiver.server()) && !receiver.isCutFrom(server())
-								&& !file(CALLS_DROPPED).toFile().exists()) {
-							super.sendMessage(message);
-						}
+					public void write(ChannelHandlerContext context, Object batch, ChannelPromise promise) {
+						var _ = context.write(reaches(receiver) ? batch : withoutRequests((Batch) batch), promise);
 					}
 
-				};
+				});
 			}
 
 		};
+	}
+
+	private boolean reaches(ServerFaults receiver) {
+		return !isCutFrom(receiver.server()) && !receiver.isCutFrom(server()) && !file(CALLS_DROPPED).toFile().exists();
+	}
+
+	private static Batch withoutRequests(Batch batch) {
+		return new Batch(batch.frames()
+			.stream()
+			.filter((frame) -> frame.type() == FrameType.GREETING || frame.type() == FrameType.PING)
+			.toList());
 	}
 
 }

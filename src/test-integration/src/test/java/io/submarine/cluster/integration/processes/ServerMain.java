@@ -61,8 +61,7 @@ public final class ServerMain {
 						null, TopicLog.DEFAULT_BYTES, SnapshotPolicy.Triggers.DEFAULT, GroupCommit.Limits.DEFAULT,
 						64L << 20, Files.exists(backup) ? backup : null,
 						(options) -> faults.watchLog(options, IdentityFile.read(directory).peer())),
-				new TransportSettings(transport.limits(), transport.links(), transport.security(),
-						List.of(faults.links())));
+				new TransportSettings(transport.limits(), transport.links(), faults.links()));
 		Runtime.getRuntime().addShutdownHook(new Thread(server::stop));
 		server.start();
 		System.out.println(STARTED);

@@ -12,7 +12,6 @@ import java.io.OutputStream;
 import java.io.Serializable;
 import java.util.Collections;
 
-import io.grpc.Status;
 import io.submarine.cluster.NotAppliedException;
 import io.submarine.cluster.NotAppliedException.Reason;
 import io.submarine.cluster.internal.protocol.RequestLimits;

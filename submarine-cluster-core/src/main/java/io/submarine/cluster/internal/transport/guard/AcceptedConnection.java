@@ -1,93 +1,80 @@
 package io.submarine.cluster.internal.transport.guard;
 
-import java.net.SocketAddress;
+import java.net.InetSocketAddress;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Predicate;
 
-import io.grpc.Attributes;
-import io.grpc.Metadata;
-import io.grpc.ServerCall;
 import io.netty.channel.Channel;
-import io.netty.channel.ChannelHandlerContext;
-import io.netty.channel.EventLoop;
+import org.jspecify.annotations.Nullable;
+
+import io.submarine.cluster.internal.protocol.Greeting;
+import io.submarine.cluster.internal.protocol.GreetingReply;
 import io.submarine.cluster.internal.security.AuthenticationContext;
 import io.submarine.cluster.internal.security.Identity;
 import io.submarine.cluster.internal.stats.ServerStats.ConnectionRefusal;
-import org.jspecify.annotations.Nullable;
+import io.submarine.cluster.internal.transport.frame.DisconnectException;
+import io.submarine.cluster.internal.transport.frame.Frame;
+import io.submarine.cluster.internal.transport.frame.FrameSocket;
+import io.submarine.cluster.internal.transport.frame.FrameType;
+import io.submarine.cluster.internal.transport.frame.OutgoingFrame;
 
 /**
- * The state of one incoming connection to the cluster port, including the result of its
- * authentication. This class is thread-safe.
+ * One incoming connection to the cluster port. It passes frames on only after the caller
+ * has been authenticated and its greeting has been accepted.
  */
-public final class AcceptedConnection implements AuthenticationContext {
-
-	/**
-	 * The gRPC attribute key under which the connection is available to its calls.
-	 */
-	static final Attributes.Key<AcceptedConnection> KEY = Attributes.Key.create("io.submarine.cluster.connection");
-
-	/**
-	 * The remote and local addresses, which together identify a connection. The remote
-	 * address alone is not unique if the port is bound to several local addresses.
-	 */
-	record Ends(@Nullable SocketAddress remote, @Nullable SocketAddress local) {
-
-	}
+public final class AcceptedConnection implements AuthenticationContext, FrameSocket.Listener {
 
 	private final Channel channel;
 
+	private final InetSocketAddress remote;
+
 	private final PortGuard guard;
 
-	private final Ends ends;
+	private final IncompleteFrameGuard incomplete;
 
-	private volatile boolean called;
+	private final FrameSocket socket;
 
-	/**
-	 * The total size in bytes of the partially received messages on this connection.
-	 * Accessed only on the event loop.
-	 */
-	private long incompleteBytes;
-
-	/**
-	 * The address of the remote server if that server sends Raft messages over this
-	 * connection, otherwise {@code null}.
-	 */
-	private volatile @Nullable String peer;
-
-	/**
-	 * Tests whether the caller may use a given identity in its calls. This field is
-	 * {@code null} until the caller has been authenticated.
-	 */
+	/** Tests whether the caller may use an identity, once it is authenticated. */
 	private volatile @Nullable Predicate<Identity> identities;
 
-	AcceptedConnection(Channel channel, PortGuard guard) {
+	/** The accepted greeting. */
+	private volatile @Nullable Greeting greeting;
+
+	private FrameSocket.@Nullable Listener responder;
+
+	AcceptedConnection(Channel channel, InetSocketAddress remote, PortGuard guard, PortLimits limits,
+			AtomicLong incompleteBytesOfAll) {
 		this.channel = channel;
+		this.remote = remote;
 		this.guard = guard;
-		this.ends = new Ends(channel.remoteAddress(), channel.localAddress());
+		this.incomplete = new IncompleteFrameGuard(channel, limits, incompleteBytesOfAll, this::isPeer,
+				(violation) -> socket().close(violation));
+		this.socket = new FrameSocket(channel, this, this.incomplete::update);
 	}
 
 	/**
-	 * Returns the connection over which a call was received.
-	 * @param call a call that has passed the checks of {@link CallGuard}
-	 * @return the connection of the call
+	 * Returns the socket on which to respond.
+	 * @return the socket
 	 */
-	public static AcceptedConnection of(ServerCall<?, ?> call) {
-		AcceptedConnection connection = call.getAttributes().get(KEY);
-		if (connection == null) {
-			throw new IllegalStateException("The gRPC call is not associated with an accepted connection");
-		}
-		return connection;
-	}
-
-	Ends ends() {
-		return this.ends;
+	public FrameSocket socket() {
+		return this.socket;
 	}
 
 	/**
-	 * Returns the event loop that handles the calls of this connection.
-	 * @return one of the port's event loops
+	 * Returns whether the caller has been accepted as a server.
+	 * @return {@code false} for a client, and before the greeting
 	 */
-	public EventLoop loop() {
-		return this.channel.eventLoop();
+	public boolean isPeer() {
+		Greeting accepted = this.greeting;
+		return accepted != null && accepted.getServer();
+	}
+
+	Channel channel() {
+		return this.channel;
+	}
+
+	InetSocketAddress remote() {
+		return this.remote;
 	}
 
 	@Override
@@ -109,92 +96,86 @@ public final class AcceptedConnection implements AuthenticationContext {
 		return this.identities != null;
 	}
 
-	boolean isAuthenticatedAs(Identity caller) {
+	boolean isAccepted() {
+		return this.greeting != null;
+	}
+
+	/**
+	 * Returns whether this is an earlier connection of the server that sent a greeting.
+	 */
+	boolean isReplacedBy(Greeting later) {
+		Greeting own = this.greeting;
+		return own != null && own.getServer() && later.getServer() && own.getMember().equals(later.getMember())
+				&& own.getLane() == later.getLane();
+	}
+
+	@Override
+	public void onFrame(Frame frame) throws DisconnectException {
+		if (this.responder != null) {
+			this.responder.onFrame(frame);
+			return;
+		}
 		Predicate<Identity> allowed = this.identities;
-		return allowed != null && allowed.test(caller);
-	}
-
-	boolean isOpen() {
-		return this.channel.isOpen();
-	}
-
-	/**
-	 * Returns whether the channel has been registered with an event loop. The connection
-	 * cannot be closed before then.
-	 */
-	boolean isRegistered() {
-		return this.channel.isRegistered();
-	}
-
-	/**
-	 * Records that a call on this connection has passed all checks, so that the timeout
-	 * for the first call does not close the connection.
-	 */
-	void markCalled() {
-		this.called = true;
-	}
-
-	boolean hasCalled() {
-		return this.called;
-	}
-
-	/**
-	 * Adjusts the total size of the partially received messages by the given number of
-	 * bytes, which can be negative.
-	 * @return the new total in bytes
-	 */
-	long addIncomplete(long bytes) {
-		this.incompleteBytes += bytes;
-		return this.incompleteBytes;
-	}
-
-	/**
-	 * Marks this connection as the one over which the calling server sends its Raft
-	 * messages, and closes that server's previous Raft connections.
-	 * @param headers the headers of a call from that server
-	 */
-	public void becomePeer(Metadata headers) {
-		this.peer = headers.get(CallMetadata.MEMBER);
-		this.guard.closeOthersOf(this);
-	}
-
-	boolean isPeer() {
-		return this.peer != null;
-	}
-
-	boolean isSamePeer(AcceptedConnection other) {
-		String present = this.peer;
-		return present != null && present.equals(other.peer);
-	}
-
-	void onClose(Runnable task) {
-		var _ = this.channel.closeFuture().addListener((closed) -> task.run());
-	}
-
-	/**
-	 * Counts and logs the rejection, and closes the connection. Does nothing if the
-	 * connection is already closed.
-	 */
-	void reject(ConnectionRefusal refusal, String reason) {
-		if (this.channel.isOpen()) {
-			this.guard.count(refusal, this, reason);
-			close();
+		if (allowed == null) {
+			throw frame.unexpected();
+		}
+		Greeting received = frame.parse(Greeting.parser());
+		GreetingReply reply = this.guard.greet(this, received, allowed);
+		if (reply.getVerdict() == GreetingReply.Verdict.ACCEPTED) {
+			this.greeting = received;
+			this.socket.send(frameOf(reply));
+			this.socket.flush();
+			this.responder = this.guard.serve(this);
+		}
+		else {
+			this.socket.sendLast(frameOf(reply));
+			this.socket.close();
 		}
 	}
 
-	/**
-	 * Closes the connection immediately. The close starts at the handler nearest to the
-	 * socket in order to bypass gRPC, which would first send a GOAWAY frame and wait up
-	 * to ten seconds for the peer.
-	 */
-	public void close() {
-		ChannelHandlerContext outermost = this.channel.pipeline().firstContext();
-		var _ = (outermost != null) ? outermost.close() : this.channel.close();
+	private static OutgoingFrame frameOf(GreetingReply reply) {
+		return new OutgoingFrame(FrameType.GREETING, Frame.NO_ID, reply);
+	}
+
+	@Override
+	public void onClosed(@Nullable Throwable cause) {
+		this.incomplete.update(0);
+		if (cause instanceof DisconnectException disconnect) {
+			ConnectionRefusal refusal = switch (disconnect.reason()) {
+				case CLOSED -> null;
+				case SILENT -> ConnectionRefusal.SILENT;
+				case VIOLATION -> ConnectionRefusal.HOSTILE;
+				case NOT_ALLOWED, EARLIER_RELEASE -> ConnectionRefusal.NOT_ALLOWED;
+			};
+			if (refusal != null) {
+				this.guard.count(refusal, this, "the caller " + cause.getMessage());
+			}
+			if (refusal == ConnectionRefusal.HOSTILE && !isAccepted()) {
+				// A caller that uses TLS learns from any response that this server does not.
+				this.socket.sendLast(frameOf(GreetingRules.reject(GreetingReply.Verdict.INCOMPATIBLE, "the caller " + cause.getMessage())));
+			}
+		}
+		if (this.responder != null) {
+			this.responder.onClosed(cause);
+		}
+	}
+
+	/** Counts and logs the rejection, and closes the connection. Needs the event loop. */
+	void reject(ConnectionRefusal refusal, String reason) {
+		if (this.channel.isOpen()) {
+			this.guard.count(refusal, this, reason);
+			this.socket.close();
+		}
+	}
+
+	/** Closes the connection from any thread, once it has been given to an event loop. */
+	void close() {
+		this.socket.execute(this.socket::close);
 	}
 
 	@Override
 	public String toString() {
-		return String.valueOf(this.ends.remote());
+		return this.remote.toString();
 	}
 
 }

@@ -16,9 +16,9 @@ import com.google.common.collect.Multiset;
  * <p>
  * The servers of the cluster must be able to reconnect even during a flood of other
  * connections, and three rules ensure this. When a limit is reached, a new connection
- * evicts a connection that has not made a call yet, namely the oldest one from the source
- * that has the most such connections. Clients cannot use the whole quota. Connections
- * from servers do not count toward the limits.
+ * evicts a connection that has not been accepted yet, namely the oldest one from the
+ * source that has the most such connections. Clients cannot use the whole quota.
+ * Connections from servers do not count toward the limits.
  *
  * @param <C> the connection type
  */
@@ -26,7 +26,7 @@ final class ConnectionQuota<C> {
 
 	/**
 	 * The divisor for the share of each limit that clients cannot use. One eighth is
-	 * reserved for new connections that have not made a call yet.
+	 * reserved for new connections that have not been accepted yet.
 	 */
 	private static final int RESERVED_SHARE = 8;
 
@@ -35,14 +35,14 @@ final class ConnectionQuota<C> {
 	 * more than any cluster needs. Additional server connections are counted as client
 	 * connections.
 	 */
-	private static final int MAX_SERVERS = 64;
+	private static final int MAX_SERVERS = 128;
 
 	private final int perAddress;
 
 	private final int total;
 
 	/**
-	 * The connections that have not made a call yet.
+	 * The connections that have not been accepted yet.
 	 */
 	private final Map<C, InetAddress> waiting = new HashMap<>();
 
@@ -98,8 +98,8 @@ final class ConnectionQuota<C> {
 	}
 
 	/**
-	 * Classifies a connection as a server or client connection when it makes its first
-	 * call.
+	 * Classifies a connection as a server or client connection when it sends its
+	 * greeting.
 	 * @return {@code false} if the limit for client connections has been reached, so that
 	 * the connection must be rejected
 	 */

@@ -4,64 +4,49 @@ import java.time.Duration;
 
 /**
  * The limits that a cluster port applies to its callers. All limits are checked before a
- * message is decoded.
+ * message is parsed.
  *
  * @param messageBytes the maximum size of a message. It must be large enough for a batch
- * of commands, a page of a list result, and a chunk of a snapshot. The partially received
- * messages of one connection may total four times this size
+ * of commands, a page of a list result, and a chunk of a snapshot
  * @param connectionsPerAddress the maximum number of connections from one IP address
  * @param connections the maximum total number of connections
- * @param handshake the time within which a new connection must authenticate and start
- * using HTTP/2
- * @param firstCall the time within which a new connection must make its first valid call
- * @param idle how long a connection may remain open without an active call after its
- * first call; also the time within which a message must be received completely
- * @param incompleteBytesOfAll the maximum total size of the partially received messages
- * on all connections; Raft connections from other servers are exempt
+ * @param handshake the time within which a new connection must authenticate
+ * @param greeting the time within which a new connection must send a valid greeting
+ * @param frame the time within which a large frame must be received completely
+ * @param incompleteBytesOfAll the maximum total size of the partially received frames on
+ * all connections; connections from other servers may exceed it
  */
 public record PortLimits(int messageBytes, int connectionsPerAddress, int connections, Duration handshake,
-		Duration firstCall, Duration idle, long incompleteBytesOfAll) {
+		Duration greeting, Duration frame, long incompleteBytesOfAll) {
 
 	/**
-	 * The maximum size in bytes of the headers of a call.
+	 * The maximum number of open streams on one connection.
 	 */
-	public static final int METADATA_BYTES = 8 * 1024;
+	public static final int STREAMS_PER_CONNECTION = 256;
 
 	/**
-	 * The maximum number of concurrent gRPC calls on one connection.
+	 * The number of requests without a response at which the server stops reading from a
+	 * connection.
 	 */
-	public static final int CALLS_PER_CONNECTION = 256;
+	public static final int REQUESTS_PER_CONNECTION = 1024;
 
 	/**
-	 * The maximum number of requests on one stream that are waiting for a response. At
-	 * this limit, the server stops reading from the stream until it has sent enough
-	 * responses.
-	 */
-	public static final int REQUESTS_PER_CALL = 1024;
-
-	/**
-	 * The time window for {@link #RESETS_PER_WINDOW} and
+	 * The time window for {@link #CANCELLATIONS_PER_WINDOW} and
 	 * {@link #CONTROL_FRAMES_PER_WINDOW}.
 	 */
 	public static final Duration WINDOW = Duration.ofSeconds(10);
 
 	/**
-	 * The maximum number of HTTP/2 streams that a connection may reset within one
+	 * The maximum number of open streams that a connection may cancel within one
 	 * {@link #WINDOW}.
 	 */
-	public static final int RESETS_PER_WINDOW = 500;
+	public static final int CANCELLATIONS_PER_WINDOW = 500;
 
 	/**
-	 * The maximum number of SETTINGS, PRIORITY and empty frames that a connection may
-	 * send within one {@link #WINDOW}.
+	 * The maximum number of frames without an effect, such as pings, that a connection
+	 * may send within one {@link #WINDOW}. Cancellations use up the same allowance.
 	 */
-	static final int CONTROL_FRAMES_PER_WINDOW = 100;
-
-	/**
-	 * The minimum interval that a caller must leave between two keepalive pings on a
-	 * connection.
-	 */
-	static final Duration PING_INTERVAL = Duration.ofSeconds(5);
+	public static final int CONTROL_FRAMES_PER_WINDOW = 50_000;
 
 	/**
 	 * The default limits, which are intended for a cluster whose instances run on
@@ -70,14 +55,13 @@ public record PortLimits(int messageBytes, int connectionsPerAddress, int connec
 	public static final PortLimits DEFAULT = new PortLimits(8 * 1024 * 1024, 256, 8192);
 
 	/**
-	 * Creates limits that allow the partially received messages on all connections to
-	 * occupy a quarter of the maximum heap size, or the limit for a single connection if
-	 * that is larger.
+	 * Creates limits that allow the partially received frames on all connections to
+	 * occupy a quarter of the maximum heap size, or two messages if that is more.
 	 */
 	public PortLimits(int messageBytes, int connectionsPerAddress, int connections, Duration handshake,
-			Duration firstCall, Duration idle) {
-		this(messageBytes, connectionsPerAddress, connections, handshake, firstCall, idle,
-				Math.max(4L * messageBytes, Runtime.getRuntime().maxMemory() / 4));
+			Duration greeting, Duration frame) {
+		this(messageBytes, connectionsPerAddress, connections, handshake, greeting, frame,
+				Math.max(2L * messageBytes, Runtime.getRuntime().maxMemory() / 4));
 	}
 
 	/**
@@ -89,14 +73,6 @@ public record PortLimits(int messageBytes, int connectionsPerAddress, int connec
 	public PortLimits(int messageBytes, int connectionsPerAddress, int connections) {
 		this(messageBytes, connectionsPerAddress, connections, Duration.ofSeconds(8), Duration.ofSeconds(10),
 				Duration.ofSeconds(60));
-	}
-
-	/**
-	 * Returns the maximum total size in bytes of the partially received messages on one
-	 * connection.
-	 */
-	long incompleteBytes() {
-		return 4L * this.messageBytes;
 	}
 
 }

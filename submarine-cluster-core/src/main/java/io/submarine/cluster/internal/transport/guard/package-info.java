@@ -1,6 +1,6 @@
 /**
  * Protects a cluster port from unauthenticated and misbehaving callers. The following
- * checks run in this order, all before a message is decoded:
+ * checks run in this order, all before a request is parsed:
  * <ol>
  * <li>{@link io.submarine.cluster.internal.transport.guard.ConnectionQuota} limits the
  * number of connections, in total and per IP address.</li>
@@ -8,12 +8,11 @@
  * amount of data that a caller may send before it is authenticated.</li>
  * <li>{@link io.submarine.cluster.internal.security.ConnectionSecurity} verifies the
  * caller's certificate or shared secret.</li>
- * <li>{@link io.submarine.cluster.internal.transport.guard.FrameGuard} verifies that the
- * caller uses HTTP/2, and limits the rate of control frames.</li>
- * <li>{@link io.submarine.cluster.internal.transport.guard.CallGuard} checks the headers
- * of each call, which identify the caller and its cluster.</li>
- * <li>{@link io.submarine.cluster.internal.transport.guard.MessageGuard} limits the size
- * of messages and the time that they may take to arrive.</li>
+ * <li>{@link io.submarine.cluster.internal.transport.guard.GreetingRules} checks the
+ * greeting, which identifies the caller, its cluster and its protocol version.</li>
+ * <li>{@link io.submarine.cluster.internal.transport.guard.IncompleteFrameGuard} limits
+ * the memory for partially received frames, and the time that they may take to
+ * arrive.</li>
  * </ol>
  * <p>
  * Start reading at {@link io.submarine.cluster.internal.transport.guard.PortGuard}, which

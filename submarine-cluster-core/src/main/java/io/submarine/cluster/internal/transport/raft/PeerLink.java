@@ -2,7 +2,6 @@ package io.submarine.cluster.internal.transport.raft;
 
 import java.time.Duration;
 import java.util.concurrent.Executor;
-import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
@@ -10,10 +9,6 @@ import java.util.function.Supplier;
 import com.alipay.sofa.jraft.rpc.InvokeCallback;
 import com.google.errorprone.annotations.concurrent.GuardedBy;
 import com.google.protobuf.Message;
-import io.grpc.CallOptions;
-import io.grpc.ClientCall;
-import io.grpc.Metadata;
-import io.grpc.Status;
 import io.netty.channel.EventLoop;
 import io.submarine.cluster.ServerAddress;
 import io.submarine.cluster.internal.protocol.CallReply;
@@ -25,23 +20,14 @@ import io.submarine.cluster.internal.protocol.ServerReport;
 import io.submarine.cluster.internal.protocol.StatusQuery;
 import io.submarine.cluster.internal.security.Identity;
 import io.submarine.cluster.internal.support.concurrent.Clock;
-import io.submarine.cluster.internal.transport.ReconnectingChannel;
-import io.submarine.cluster.internal.transport.StatusTranslator;
+import io.submarine.cluster.internal.transport.Link;
+import io.submarine.cluster.internal.transport.LinkFailure;
 import io.submarine.cluster.internal.transport.TransportSettings;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The outgoing connection from the local Raft node to one other node.
- * <p>
- * AppendEntries and ReadIndex requests share a stream that preserves their order. If they
- * were sent as separate calls, HTTP/2 would let small requests overtake large ones, and
- * the follower would reject the out-of-order requests.
- * <p>
- * Heartbeats use a dedicated stream so that they are not queued behind log entries,
- * because every linearizable read waits for a round of heartbeats. Reports use a third
- * stream, because a separate call costs several times as much CPU time as a message on a
- * stream, and because unanswered reports must not pause the heartbeats. All other
- * requests are sent as separate calls.
+ * The outgoing connection from the local Raft node to one other node, and what it reveals
+ * about the state of that node.
  */
 final class PeerLink {
 
@@ -58,21 +44,15 @@ final class PeerLink {
 	private static final Duration START = Duration.ofSeconds(30);
 
 	/**
-	 * The divisor that limits the pending requests of a stream to a fraction of the
-	 * maximum heap size. A size limit is needed because JRaft limits only the number of
-	 * requests, and a single log entry can be several megabytes.
+	 * The divisor that limits the pending requests of a lane to a fraction of the maximum
+	 * heap size. A size limit is needed because JRaft limits only the number of requests,
+	 * and a single log entry can be several megabytes.
 	 */
 	private static final int HEAP_PER_LINK = 16;
 
-	private final ServerAddress address;
+	private final Link link;
 
-	private final ReconnectingChannel channel;
-
-	private final RaftStream entries;
-
-	private final RaftStream heartbeats;
-
-	private final RaftStream reports;
+	private final RaftCalls calls;
 
 	private final AtomicBoolean awaited = new AtomicBoolean();
 
@@ -104,9 +84,8 @@ final class PeerLink {
 	private long lastRequestId;
 
 	PeerLink(ServerAddress address, EventLoop loop, TransportSettings settings, Identity self, Runnable onConnected,
-			ReconnectingChannel.FailureListener onFailure) {
-		this.address = address;
-		this.channel = new ReconnectingChannel(address, self, loop, settings, () -> {
+			Link.FailureListener onFailure) {
+		this.link = new Link(address, self, RaftCalls.LANES, loop, settings, () -> {
 			this.returnedNanos = this.stopped ? Clock.SYSTEM.nanoTime() : null;
 			this.stopped = false;
 			this.wasUp = true;
@@ -114,20 +93,18 @@ final class PeerLink {
 		}, onFailure);
 		long maximumBytes = Math.min(settings.links().maximumPendingBytes(),
 				Runtime.getRuntime().maxMemory() / HEAP_PER_LINK);
-		this.entries = new RaftStream(address, this.channel, RaftFrame.ENTRIES, maximumBytes);
-		this.heartbeats = new RaftStream(address, this.channel, RaftFrame.HEARTBEATS, maximumBytes);
-		this.reports = new RaftStream(address, this.channel, RaftFrame.REPORTS, maximumBytes);
-		this.channel.open(this.entries, this.heartbeats, this.reports);
+		this.calls = new RaftCalls(this.link, maximumBytes);
+		this.link.open();
 	}
 
 	boolean isDown() {
 		// A peer that does not recognize this instance as a server is not considered
 		// down, because its report is still available over a client connection.
-		return this.channel.isDown() && !this.channel.isRejectedAsServer();
+		return this.link.isDown() && !this.link.isRejectedAsServer();
 	}
 
 	boolean isAbsent() {
-		return this.channel.hasFailed() && isDown();
+		return this.link.hasFailed() && isDown();
 	}
 
 	/**
@@ -135,7 +112,7 @@ final class PeerLink {
 	 * {@code null} if no other server was reached.
 	 */
 	@Nullable String wrongServer() {
-		return this.channel.wrongServer();
+		return this.link.wrongServer();
 	}
 
 	boolean wasNeverUp() {
@@ -160,11 +137,12 @@ final class PeerLink {
 	 * or returns {@code null} if there is none.
 	 */
 	@Nullable String refusal() {
-		return isDown() ? StatusTranslator.refusal(this.address, this.channel.failure()) : null;
+		LinkFailure failure = this.link.failure();
+		return (isDown() && failure.isRefusal()) ? failure.message() : null;
 	}
 
 	boolean isUp() {
-		return this.channel.isUp();
+		return this.link.isUp();
 	}
 
 	/**
@@ -173,7 +151,7 @@ final class PeerLink {
 	 * the fastest one was delayed least by CPU contention.
 	 */
 	long roundTripNanos() {
-		return this.heartbeats.minRoundTripNanos();
+		return this.calls.minRoundTripNanos();
 	}
 
 	/**
@@ -183,8 +161,7 @@ final class PeerLink {
 	 */
 	long delayNanos() {
 		long shortest = roundTripNanos();
-		return (isUp() && shortest != Long.MAX_VALUE) ? this.heartbeats.lastRoundTripNanos() - shortest
-				: Long.MAX_VALUE;
+		return (isUp() && shortest != Long.MAX_VALUE) ? this.calls.lastRoundTripNanos() - shortest : Long.MAX_VALUE;
 	}
 
 	/**
@@ -193,7 +170,7 @@ final class PeerLink {
 	 */
 	void awaitFirstAttempt() throws InterruptedException {
 		if (this.awaited.compareAndSet(false, true)) {
-			this.channel.awaitFirstAttempt(FIRST_ATTEMPT);
+			this.link.awaitFirstAttempt(FIRST_ATTEMPT);
 		}
 	}
 
@@ -203,47 +180,17 @@ final class PeerLink {
 	 * event loop.
 	 */
 	void invoke(RaftRequestType type, Message request, InvokeCallback callback, Executor executor, long timeoutMillis) {
-		if (!isUp()) {
-			RaftCallbacks.fail(callback, executor, this.address, this.channel.failure());
-		}
-		else if (type.streamed()) {
-			RaftStream stream = switch (type) {
-				case HEARTBEAT -> this.heartbeats;
-				case REPORT -> this.reports;
-				default -> this.entries;
-			};
-			stream.invoke(type, request, callback, executor, timeoutMillis);
+		if (isUp()) {
+			this.calls.invoke(type, request, callback, executor, timeoutMillis);
 		}
 		else {
-			CallOptions options = CallOptions.DEFAULT.withDeadlineAfter(timeoutMillis, TimeUnit.MILLISECONDS);
-			this.channel.call(type.method(), options, request, singleResponse(callback, executor)).request(1);
+			RaftCallbacks.fail(callback, executor, this.link.failure());
 		}
 	}
 
-	private ClientCall.Listener<Message> singleResponse(InvokeCallback callback, Executor executor) {
-		return new ClientCall.Listener<>() {
-
-			private @Nullable Message response;
-
-			@Override
-			public void onMessage(Message message) {
-				this.response = message;
-			}
-
-			@Override
-			public void onClose(Status status, Metadata trailers) {
-				Message message = this.response;
-				if (status.isOk() && message != null) {
-					RaftCallbacks.run(executor, () -> callback.complete(message, null));
-				}
-				else {
-					RaftCallbacks.fail(callback, executor, PeerLink.this.address, status.isOk()
-							? Status.INTERNAL.withDescription("the server closed the call without sending a response")
-							: status);
-				}
-			}
-
-		};
+	/** Sends a small message that receives no response, and may be lost. */
+	void send(RaftRequestType type, Message message) {
+		this.calls.send(type, message);
 	}
 
 	/**
@@ -251,8 +198,7 @@ final class PeerLink {
 	 */
 	void relay(CallRequest request, ReplyReceiver receiver) {
 		if (!isUp()) {
-			receiver.onFailure(
-					new LinkException(StatusTranslator.describe(this.address, this.channel.failure()), false, null));
+			receiver.onFailure(new LinkException(this.link.failure().message(), false, null));
 			return;
 		}
 		invoke(RaftRequestType.KEEP_ALIVE, request, (response, failure) -> {
@@ -274,7 +220,7 @@ final class PeerLink {
 	 */
 	synchronized boolean requestReportIfRejected(ServerReport own, Supplier<Connection> connect,
 			Consumer<ServerReport> answer, int timeoutMillis) {
-		if (!this.channel.isRejectedAsServer()) {
+		if (!this.link.isRejectedAsServer()) {
 			closeClient();
 			return false;
 		}
@@ -313,7 +259,7 @@ final class PeerLink {
 	}
 
 	void close() {
-		this.channel.close();
+		this.link.close();
 		closeClient();
 	}
 

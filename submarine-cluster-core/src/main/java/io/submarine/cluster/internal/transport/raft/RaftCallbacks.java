@@ -8,10 +8,8 @@ import com.alipay.sofa.jraft.error.InvokeTimeoutException;
 import com.alipay.sofa.jraft.error.RemotingException;
 import com.alipay.sofa.jraft.rpc.InvokeCallback;
 import com.alipay.sofa.jraft.rpc.RpcUtils;
-import io.grpc.Status;
-import io.submarine.cluster.ServerAddress;
 import io.submarine.cluster.internal.support.concurrent.Loggers;
-import io.submarine.cluster.internal.transport.StatusTranslator;
+import io.submarine.cluster.internal.transport.LinkFailure;
 import org.slf4j.Logger;
 
 /**
@@ -59,16 +57,14 @@ final class RaftCallbacks {
 	}
 
 	/**
-	 * Completes a callback with the JRaft exception that corresponds to a gRPC status.
-	 * The exception type matters because JRaft treats any other type as an internal
-	 * error.
+	 * Completes a callback with the JRaft exception that corresponds to a failure. The
+	 * exception type matters because JRaft treats any other type as an internal error.
 	 */
-	static void fail(InvokeCallback callback, Executor executor, ServerAddress address, Status status) {
-		String message = StatusTranslator.describe(address, status);
-		RemotingException failure = switch (status.getCode()) {
-			case DEADLINE_EXCEEDED -> new InvokeTimeoutException(message);
-			case UNAVAILABLE, CANCELLED -> new ConnectionFailureException(message, status.getCause());
-			default -> new RemotingException(message, status.getCause());
+	static void fail(InvokeCallback callback, Executor executor, LinkFailure reason) {
+		RemotingException failure = switch (reason.kind()) {
+			case TIMED_OUT -> new InvokeTimeoutException(reason.message());
+			case DOWN -> new ConnectionFailureException(reason.message(), reason.cause());
+			default -> new RemotingException(reason.message(), reason.cause());
 		};
 		run(executor, () -> callback.complete(null, failure));
 	}

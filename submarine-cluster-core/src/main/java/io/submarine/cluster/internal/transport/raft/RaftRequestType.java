@@ -16,12 +16,10 @@ import com.alipay.sofa.jraft.rpc.RpcRequests.TimeoutNowRequest;
 import com.alipay.sofa.jraft.rpc.RpcRequests.TimeoutNowResponse;
 import com.google.protobuf.Message;
 import com.google.protobuf.StringValue;
-import io.grpc.MethodDescriptor;
-import io.grpc.MethodDescriptor.MethodType;
 import io.submarine.cluster.internal.protocol.CallReply;
 import io.submarine.cluster.internal.protocol.CallRequest;
 import io.submarine.cluster.internal.protocol.ServerReport;
-import io.submarine.cluster.internal.transport.ProtoMarshaller;
+import io.submarine.cluster.internal.transport.frame.FrameType;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -29,8 +27,7 @@ import org.jspecify.annotations.Nullable;
  * include all JRaft requests except the administrative requests of JRaft's command-line
  * tool, which the cluster port does not accept.
  * <p>
- * The names and numbers are part of the wire protocol. The name of a constant is its gRPC
- * method name, and the number identifies the type in a {@link RaftFrame}.
+ * The numbers are part of the wire protocol.
  */
 enum RaftRequestType {
 
@@ -38,49 +35,48 @@ enum RaftRequestType {
 	 * Replicates log entries, or probes for the end of a follower's log. These requests
 	 * must be delivered in order.
 	 */
-	APPEND_ENTRIES(1, AppendEntriesRequest.getDefaultInstance(), AppendEntriesResponse.getDefaultInstance(), true),
+	APPEND_ENTRIES(1, AppendEntriesRequest.getDefaultInstance(), AppendEntriesResponse.getDefaultInstance()),
 
 	/**
 	 * Requests the read index for a linearizable read. Followers send these requests to
 	 * the leader, and many can be in flight at the same time.
 	 */
-	READ_INDEX(2, ReadIndexRequest.getDefaultInstance(), ReadIndexResponse.getDefaultInstance(), true),
+	READ_INDEX(2, ReadIndexRequest.getDefaultInstance(), ReadIndexResponse.getDefaultInstance()),
 
 	/**
 	 * A heartbeat, which is an {@link AppendEntriesRequest} without log entries. It is a
 	 * separate type so that heartbeats are not queued behind log entries.
 	 */
-	HEARTBEAT(3, AppendEntriesRequest.getDefaultInstance(), AppendEntriesResponse.getDefaultInstance(), true),
+	HEARTBEAT(3, AppendEntriesRequest.getDefaultInstance(), AppendEntriesResponse.getDefaultInstance()),
 
-	REQUEST_VOTE(4, RequestVoteRequest.getDefaultInstance(), RequestVoteResponse.getDefaultInstance(), false),
+	REQUEST_VOTE(4, RequestVoteRequest.getDefaultInstance(), RequestVoteResponse.getDefaultInstance()),
 
-	TIMEOUT_NOW(5, TimeoutNowRequest.getDefaultInstance(), TimeoutNowResponse.getDefaultInstance(), false),
+	TIMEOUT_NOW(5, TimeoutNowRequest.getDefaultInstance(), TimeoutNowResponse.getDefaultInstance()),
 
-	INSTALL_SNAPSHOT(6, InstallSnapshotRequest.getDefaultInstance(), InstallSnapshotResponse.getDefaultInstance(),
-			false),
+	INSTALL_SNAPSHOT(6, InstallSnapshotRequest.getDefaultInstance(), InstallSnapshotResponse.getDefaultInstance()),
 
-	GET_FILE(7, GetFileRequest.getDefaultInstance(), GetFileResponse.getDefaultInstance(), false),
+	GET_FILE(7, GetFileRequest.getDefaultInstance(), GetFileResponse.getDefaultInstance()),
 
-	PING(8, PingRequest.getDefaultInstance(), ErrorResponse.getDefaultInstance(), false),
+	PING(8, PingRequest.getDefaultInstance(), ErrorResponse.getDefaultInstance()),
 
 	/**
 	 * Requests a server's report about its own state. This request is not part of JRaft
 	 * and also works before the server's Raft node has started.
 	 */
-	REPORT(9, ServerReport.getDefaultInstance(), ServerReport.getDefaultInstance(), true),
+	REPORT(9, ServerReport.getDefaultInstance(), ServerReport.getDefaultInstance()),
 
 	/**
 	 * Announces that the server with the given address is shutting down gracefully. This
 	 * request is not part of JRaft.
 	 */
-	STOPPING(10, StringValue.getDefaultInstance(), ErrorResponse.getDefaultInstance(), false),
+	STOPPING(10, StringValue.getDefaultInstance(), ErrorResponse.getDefaultInstance()),
 
 	/**
 	 * The lease renewals and member heartbeats that a follower relays to the leader.
 	 */
-	KEEP_ALIVE(11, CallRequest.getDefaultInstance(), CallReply.getDefaultInstance(), true);
+	KEEP_ALIVE(11, CallRequest.getDefaultInstance(), CallReply.getDefaultInstance());
 
-	static final String SERVICE = "submarine.cluster.v1.Raft";
+	private static final RaftRequestType[] ALL = values();
 
 	private final int number;
 
@@ -88,26 +84,23 @@ enum RaftRequestType {
 
 	private final Message response;
 
-	private final boolean streamed;
-
-	@SuppressWarnings("ImmutableEnumChecker")
-	private final MethodDescriptor<Message, Message> method;
-
-	RaftRequestType(int number, Message request, Message response, boolean streamed) {
+	RaftRequestType(int number, Message request, Message response) {
 		this.number = number;
 		this.request = request;
 		this.response = response;
-		this.streamed = streamed;
-		this.method = MethodDescriptor.<Message, Message>newBuilder()
-			.setType(MethodType.UNARY)
-			.setFullMethodName(MethodDescriptor.generateFullMethodName(SERVICE, name()))
-			.setRequestMarshaller(new ProtoMarshaller<>(request.getParserForType()))
-			.setResponseMarshaller(new ProtoMarshaller<>(response.getParserForType()))
-			.build();
 	}
 
-	int number() {
-		return this.number;
+	/** Returns the type of the frames that carry this request. */
+	int frameType() {
+		return FrameType.FIRST_OF_RAFT + this.number;
+	}
+
+	/**
+	 * Returns whether the request or its response can be large, and thus must not share a
+	 * socket with heartbeats and votes.
+	 */
+	boolean isBulk() {
+		return this == APPEND_ENTRIES || this == GET_FILE;
 	}
 
 	Message request() {
@@ -116,18 +109,6 @@ enum RaftRequestType {
 
 	Message response() {
 		return this.response;
-	}
-
-	/**
-	 * Returns whether requests of this type are sent on a {@link RaftStream} rather than
-	 * as separate calls of {@link #method()}.
-	 */
-	boolean streamed() {
-		return this.streamed;
-	}
-
-	MethodDescriptor<Message, Message> method() {
-		return this.method;
 	}
 
 	/**
@@ -146,7 +127,7 @@ enum RaftRequestType {
 		if (request instanceof AppendEntriesRequest entries) {
 			return (entries.getEntriesCount() > 0 || entries.hasData()) ? APPEND_ENTRIES : HEARTBEAT;
 		}
-		for (RaftRequestType type : values()) {
+		for (RaftRequestType type : ALL) {
 			if (type.request.getClass() == request.getClass()) {
 				return type;
 			}
@@ -154,9 +135,9 @@ enum RaftRequestType {
 		return null;
 	}
 
-	static @Nullable RaftRequestType numbered(int number) {
-		for (RaftRequestType type : values()) {
-			if (type.number == number) {
+	static @Nullable RaftRequestType ofFrame(int frameType) {
+		for (RaftRequestType type : ALL) {
+			if (type.frameType() == frameType) {
 				return type;
 			}
 		}

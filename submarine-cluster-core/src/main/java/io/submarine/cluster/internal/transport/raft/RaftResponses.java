@@ -10,8 +10,8 @@ import io.submarine.cluster.internal.protocol.ServerReport;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Creates error responses for JRaft. A gRPC method has a single response type, so the
- * error cannot be sent as a separate message type. It is stored in the error field of the
+ * Creates error responses for JRaft. A request has a single response type, so the error
+ * cannot be sent as a separate message type. It is stored in the error field of the
  * regular response instead, and the fields that proto2 requires are set to their default
  * values.
  */

@@ -70,7 +70,7 @@ public final class RaftTransport implements PeerConnections {
 
 	private final TimeoutExtension extension;
 
-	private final GrpcRaftServer server;
+	private final RaftRpcServer server;
 
 	private final Map<ServerAddress, PeerLink> links = new ConcurrentHashMap<>();
 
@@ -85,7 +85,7 @@ public final class RaftTransport implements PeerConnections {
 	/**
 	 * The RPC client of the Raft node, or {@code null} while the node is not running.
 	 */
-	private volatile @Nullable GrpcRaftClient client;
+	private volatile @Nullable RaftRpcClient client;
 
 	private volatile Function<ServerAddress, @Nullable PeerId> voters = PeerIds::of;
 
@@ -106,10 +106,10 @@ public final class RaftTransport implements PeerConnections {
 	public RaftTransport(ClusterPort port, TimeoutExtension extension) {
 		this.port = port;
 		this.extension = extension;
-		this.server = new GrpcRaftServer(port);
+		this.server = new RaftRpcServer(port);
 		this.self = new Identity(port.cluster(), "", true);
 		serve(StringValue.class, Runnable::run, this::onPeerStopping);
-		port.servePeers((registry) -> registry.accept(this.server.definition()), this::close);
+		port.servePeers(this.server, this::close);
 	}
 
 	/**
@@ -430,7 +430,7 @@ public final class RaftTransport implements PeerConnections {
 	 * @return the replicator group, or {@code null} while the node is not running
 	 */
 	public @Nullable ReplicatorGroup replicators() {
-		GrpcRaftClient present = this.client;
+		RaftRpcClient present = this.client;
 		return (present != null) ? present.replicators() : null;
 	}
 
@@ -466,7 +466,7 @@ public final class RaftTransport implements PeerConnections {
 		this.afterResponseToEntries.run();
 	}
 
-	void started(GrpcRaftClient newClient) {
+	void started(RaftRpcClient newClient) {
 		this.client = newClient;
 	}
 
@@ -474,7 +474,7 @@ public final class RaftTransport implements PeerConnections {
 	 * Called when the Raft node has shut down. Also closes the connections to the other
 	 * servers, because a stopped node sends no more requests.
 	 */
-	void stopped(GrpcRaftClient oldClient) {
+	void stopped(RaftRpcClient oldClient) {
 		if (this.client == oldClient) {
 			this.client = null;
 			this.links.keySet().forEach(this::disconnect);
@@ -499,7 +499,7 @@ public final class RaftTransport implements PeerConnections {
 
 	/**
 	 * Opens a connection under the monitor, for which {@link #close} waits. Otherwise, a
-	 * connection could outlive its event loop, and gRPC would log an error.
+	 * connection could outlive its event loop.
 	 */
 	private synchronized @Nullable PeerLink open(ServerAddress peer) {
 		return this.closed ? null : this.links.computeIfAbsent(peer, (key) -> new PeerLink(key, this.port.nextLoop(),

@@ -3,8 +3,8 @@
  * <p>
  * Start reading at {@link io.submarine.cluster.internal.transport.raft.RaftTransport},
  * which is the transport of one Raft node. JRaft's entry point is
- * {@link io.submarine.cluster.internal.transport.raft.GrpcRaftRpcFactory}, which it loads
- * as a service provider. The supported requests are listed in
+ * {@link io.submarine.cluster.internal.transport.raft.PortRpcFactory}, which it loads as
+ * a service provider. The supported requests are listed in
  * {@link io.submarine.cluster.internal.transport.raft.RaftRequestType}.
  * <p>
  * Messages are read and written on the port's event loops. JRaft's code can block, so it

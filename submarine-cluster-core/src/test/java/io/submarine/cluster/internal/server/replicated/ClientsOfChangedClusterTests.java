@@ -19,7 +19,7 @@ import io.submarine.cluster.internal.client.ClientSettings;
 import io.submarine.cluster.internal.client.RoutedClusterClient;
 import io.submarine.cluster.internal.protocol.LocalServer;
 import io.submarine.cluster.internal.store.MetadataTemplates;
-import io.submarine.cluster.internal.transport.GrpcConnector;
+import io.submarine.cluster.internal.transport.NetworkConnector;
 import io.submarine.cluster.internal.transport.TransportSettings;
 import io.submarine.cluster.metadata.ClusterLease;
 import io.submarine.cluster.metadata.ClusterMetadataTemplate;
@@ -35,7 +35,8 @@ class ClientsOfChangedClusterTests {
 
 	private static final Duration LIMIT = Duration.ofSeconds(30);
 
-	private final GrpcConnector connector = new GrpcConnector(TestCluster.NAME, "test", TransportSettings.DEFAULT);
+	private final NetworkConnector connector = new NetworkConnector(TestCluster.NAME, "test",
+			TransportSettings.DEFAULT);
 
 	private final List<RoutedClusterClient> clients = new ArrayList<>();
 

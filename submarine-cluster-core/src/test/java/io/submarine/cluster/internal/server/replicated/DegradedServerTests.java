@@ -34,7 +34,7 @@ import io.submarine.cluster.internal.client.RoutedClusterClient;
 import io.submarine.cluster.internal.protocol.Query;
 import io.submarine.cluster.internal.stats.ServerObserver;
 import io.submarine.cluster.internal.store.MetadataTemplates;
-import io.submarine.cluster.internal.transport.GrpcConnector;
+import io.submarine.cluster.internal.transport.NetworkConnector;
 import io.submarine.cluster.internal.transport.TransportSettings;
 import io.submarine.cluster.metadata.ClusterMetadataTemplate;
 import org.springframework.boot.test.system.CapturedOutput;
@@ -150,7 +150,7 @@ class DegradedServerTests {
 		JRaftClusterServer leader = leaderOf(3);
 		List<JRaftClusterServer> followers = this.cluster.followers();
 		JRaftClusterServer sick = followers.get(0);
-		try (GrpcConnector connector = new GrpcConnector(TestCluster.NAME, "process", TransportSettings.DEFAULT);
+		try (NetworkConnector connector = new NetworkConnector(TestCluster.NAME, "process", TransportSettings.DEFAULT);
 				RoutedClusterClient client = new RoutedClusterClient(
 						ClientSettings.of(TestCluster.NAME, "process", sick.view().servers()), connector,
 						sick.local())) {
@@ -221,7 +221,7 @@ class DegradedServerTests {
 		this.cluster.put("key", "\"before\"");
 		this.faults.hang(server, "appendEntries");
 		var _ = TestClient.of(server).submit(TestClient.put("key", "value"));
-		try (GrpcConnector connector = new GrpcConnector(TestCluster.NAME, "process", TransportSettings.DEFAULT);
+		try (NetworkConnector connector = new NetworkConnector(TestCluster.NAME, "process", TransportSettings.DEFAULT);
 				RoutedClusterClient client = new RoutedClusterClient(
 						ClientSettings.of(TestCluster.NAME, "process", server.view().servers()), connector,
 						server.local())) {
@@ -244,7 +244,7 @@ class DegradedServerTests {
 		JRaftClusterServer leader = leaderOf(3);
 		JRaftClusterServer follower = this.cluster.followers().get(0);
 		long lease = TestClient.of(leader).grant(Duration.ofMinutes(5));
-		try (GrpcConnector connector = new GrpcConnector(TestCluster.NAME, "client", TransportSettings.DEFAULT);
+		try (NetworkConnector connector = new NetworkConnector(TestCluster.NAME, "client", TransportSettings.DEFAULT);
 				RoutedClusterClient client = new RoutedClusterClient(
 						ClientSettings.of(TestCluster.NAME, "client", List.of(follower.address())), connector, null)) {
 			client.start();

@@ -1,5 +1,7 @@
 package io.submarine.cluster.internal.server.replicated;
 
+import java.net.ConnectException;
+import java.net.SocketAddress;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
@@ -13,20 +15,18 @@ import java.util.function.BiPredicate;
 import java.util.function.BooleanSupplier;
 import java.util.function.Predicate;
 
-import io.grpc.CallOptions;
-import io.grpc.Channel;
-import io.grpc.ClientCall;
-import io.grpc.ClientInterceptor;
-import io.grpc.ForwardingClientCall.SimpleForwardingClientCall;
-import io.grpc.ForwardingClientCallListener.SimpleForwardingClientCallListener;
-import io.grpc.Metadata;
-import io.grpc.MethodDescriptor;
-import io.grpc.MethodDescriptor.MethodType;
-import io.grpc.Status;
-
+import io.netty.channel.Channel;
+import io.netty.channel.ChannelDuplexHandler;
+import io.netty.channel.ChannelHandlerContext;
+import io.netty.channel.ChannelPromise;
 import io.submarine.cluster.ServerAddress;
-
-import org.jspecify.annotations.Nullable;
+import io.submarine.cluster.internal.protocol.Greeting;
+import io.submarine.cluster.internal.transport.TappedSecurity;
+import io.submarine.cluster.internal.transport.TransportSettings;
+import io.submarine.cluster.internal.transport.frame.Frame;
+import io.submarine.cluster.internal.transport.frame.FrameEncoder.Batch;
+import io.submarine.cluster.internal.transport.frame.FrameType;
+import io.submarine.cluster.internal.transport.frame.OutgoingFrame;
 
 /**
  * Simulates network partitions by dropping all messages between servers in both
@@ -34,16 +34,18 @@ import org.jspecify.annotations.Nullable;
  */
 public final class DroppableLinks {
 
+	private static final int HEARTBEAT = FrameType.FIRST_OF_RAFT + 3;
+
 	private final Set<ServerAddress> cut = ConcurrentHashMap.newKeySet();
 
 	private final Set<ServerAddress> mute = ConcurrentHashMap.newKeySet();
 
-	/** Maps each open stream of Raft log entries to its sender and receiver. */
-	private final Map<ClientCall<?, ?>, String> raft = new ConcurrentHashMap<>();
+	/** Maps each open socket for Raft log entries to its sender and receiver. */
+	private final Map<Channel, String> raft = new ConcurrentHashMap<>();
 
 	private final Set<String> broken = ConcurrentHashMap.newKeySet();
 
-	private final Set<DroppableCall<?, ?>> open = ConcurrentHashMap.newKeySet();
+	private final Map<Channel, String> open = new ConcurrentHashMap<>();
 
 	private final AtomicInteger heartbeats = new AtomicInteger();
 
@@ -54,7 +56,7 @@ public final class DroppableLinks {
 	/** Delivers delayed responses, in their order. */
 	private volatile Executor distance = Runnable::run;
 
-	/** Delays the responses on the streams between servers from now on. */
+	/** Delays the responses between servers from now on. */
 	void delay(Duration delay, ScheduledExecutorService oneThread) {
 		this.distance = (task) -> {
 			var _ = oneThread.schedule(task, delay.toNanos(), TimeUnit.NANOSECONDS);
@@ -99,12 +101,14 @@ public final class DroppableLinks {
 				&& condition.getAsBoolean();
 	}
 
-	/** Cancels all open calls to a server, and makes new calls fail. */
+	/** Closes all connections to a server, and makes new connections fail. */
 	public void breakCallsTo(ServerAddress server) {
 		this.broken.add(server.toString());
-		this.open.stream()
-			.filter((call) -> call.to.equals(server.toString()))
-			.forEach((call) -> call.cancel("the link is cut", null));
+		this.open.forEach((channel, to) -> {
+			if (to.equals(server.toString())) {
+				var _ = channel.close();
+			}
+		});
 	}
 
 	/** Undoes {@link #breakCallsTo}. */
@@ -121,10 +125,10 @@ public final class DroppableLinks {
 	}
 
 	/**
-	 * Returns the open Raft streams between servers. A pair of servers with two streams
+	 * Returns the open sockets for log entries. A pair of servers with two sockets
 	 * appears twice.
 	 */
-	Map<ClientCall<?, ?>, String> ofRaft() {
+	Map<Channel, String> ofRaft() {
 		return Map.copyOf(this.raft);
 	}
 
@@ -133,24 +137,9 @@ public final class DroppableLinks {
 		return this.heartbeats.get();
 	}
 
-	public ClientInterceptor of(ServerAddress from) {
-		return new ClientInterceptor() {
-
-			@Override
-			public <Q, A> ClientCall<Q, A> interceptCall(MethodDescriptor<Q, A> method, CallOptions options,
-					Channel next) {
-				if (DroppableLinks.this.broken.contains(next.authority())) {
-					return new DeadCall<>();
-				}
-				ClientCall<Q, A> call = new DroppableCall<>(next.newCall(method, options), method, from,
-						next.authority());
-				if (method.getFullMethodName().equals("submarine.cluster.v1.Raft/STREAM")) {
-					DroppableLinks.this.raft.put(call, from + " -> " + next.authority());
-				}
-				return call;
-			}
-
-		};
+	/** Returns settings with which the connections of an instance use these links. */
+	public TransportSettings of(ServerAddress from, TransportSettings settings) {
+		return TappedSecurity.tap(settings, (to) -> new Tap(from, to.toString()));
 	}
 
 	private boolean isCut(ServerAddress from, String to) {
@@ -159,82 +148,63 @@ public final class DroppableLinks {
 						|| this.cut.stream().anyMatch((server) -> server.toString().equals(to))));
 	}
 
-	private final class DroppableCall<Q, A> extends SimpleForwardingClientCall<Q, A> {
+	/** Lets greetings and pings pass, so that a partition does not close connections. */
+	private final class Tap extends ChannelDuplexHandler {
 
 		private final ServerAddress from;
 
 		private final String to;
 
-		private final Executor responses;
-
-		private final boolean ofHeartbeats;
-
-		private DroppableCall(ClientCall<Q, A> call, MethodDescriptor<Q, A> method, ServerAddress from, String to) {
-			super(call);
+		private Tap(ServerAddress from, String to) {
 			this.from = from;
 			this.to = to;
-			this.responses = (method.getType() == MethodType.BIDI_STREAMING)
-					? (task) -> DroppableLinks.this.distance.execute(task) : Runnable::run;
-			this.ofHeartbeats = method.getFullMethodName().equals("submarine.cluster.v1.Raft/HEARTBEATS");
 		}
 
 		@Override
-		public void start(Listener<A> listener, Metadata headers) {
-			DroppableLinks.this.open.add(this);
-			super.start(new SimpleForwardingClientCallListener<>(listener) {
-
-				@Override
-				public void onMessage(A message) {
-					DroppableCall.this.responses.execute(() -> {
-						if (!isCut(DroppableCall.this.from, DroppableCall.this.to)) {
-							listener.onMessage(message);
-						}
-					});
-				}
-
-				@Override
-				public void onClose(Status status, Metadata trailers) {
-					DroppableLinks.this.open.remove(DroppableCall.this);
-					DroppableLinks.this.raft.remove(DroppableCall.this);
-					super.onClose(status, trailers);
-				}
-
-			}, headers);
-		}
-
-		@Override
-		public void sendMessage(Q message) {
-			if (this.ofHeartbeats) {
-				DroppableLinks.this.heartbeats.incrementAndGet();
+		public void connect(ChannelHandlerContext context, SocketAddress remote, SocketAddress local,
+				ChannelPromise promise) {
+			DroppableLinks.this.open.put(context.channel(), this.to);
+			if (DroppableLinks.this.broken.contains(this.to)) {
+				promise.tryFailure(new ConnectException("the link is cut"));
 			}
-			if (!isCut(this.from, this.to)) {
-				super.sendMessage(message);
+			else {
+				var _ = context.connect(remote, local, promise);
 			}
 		}
 
-	}
-
-	private static final class DeadCall<Q, R> extends ClientCall<Q, R> {
-
 		@Override
-		public void start(Listener<R> listener, Metadata headers) {
-			listener.onClose(Status.UNAVAILABLE.withDescription("the link is cut"), new Metadata());
+		public void handlerRemoved(ChannelHandlerContext context) {
+			DroppableLinks.this.open.remove(context.channel());
+			DroppableLinks.this.raft.remove(context.channel());
 		}
 
 		@Override
-		public void request(int count) {
+		public void write(ChannelHandlerContext context, Object message, ChannelPromise promise) {
+			List<OutgoingFrame> frames = ((Batch) message).frames();
+			for (OutgoingFrame frame : frames) {
+				if (frame.type() == HEARTBEAT) {
+					DroppableLinks.this.heartbeats.incrementAndGet();
+				}
+				if (frame.message() instanceof Greeting greeting && greeting.getLane() == 1) {
+					DroppableLinks.this.raft.put(context.channel(), this.from + " -> " + this.to);
+				}
+			}
+			var _ = context.write(new Batch(frames.stream().filter((frame) -> passes(frame.type())).toList()), promise);
 		}
 
 		@Override
-		public void cancel(@Nullable String message, @Nullable Throwable cause) {
+		public void channelRead(ChannelHandlerContext context, Object message) {
+			int type = ((Frame) message).type();
+			Executor delay = (type == FrameType.RESPONSE) ? DroppableLinks.this.distance : Runnable::run;
+			delay.execute(() -> {
+				if (passes(type)) {
+					context.fireChannelRead(message);
+				}
+			});
 		}
 
-		@Override
-		public void halfClose() {
-		}
-
-		@Override
-		public void sendMessage(Q message) {
+		private boolean passes(int type) {
+			return type == FrameType.GREETING || type == FrameType.PING || !isCut(this.from, this.to);
 		}
 
 	}

@@ -10,6 +10,7 @@ import java.util.Deque;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.stream.Stream;
 
 import org.awaitility.Awaitility;
 import org.junit.jupiter.api.AfterAll;
@@ -31,14 +32,14 @@ import io.submarine.cluster.internal.protocol.KeepAlive;
 import io.submarine.cluster.internal.protocol.LeaseGrant;
 import io.submarine.cluster.internal.protocol.Put;
 import io.submarine.cluster.internal.protocol.Query;
-import io.submarine.cluster.internal.protocol.Requests;
 import io.submarine.cluster.internal.protocol.ScanRequest;
 import io.submarine.cluster.internal.protocol.StatusQuery;
 import io.submarine.cluster.internal.stats.ServerStats.ConnectionRefusal;
-import io.submarine.cluster.internal.transport.GrpcConnector;
+import io.submarine.cluster.internal.transport.NetworkConnector;
 import io.submarine.cluster.internal.transport.Loopback;
 import io.submarine.cluster.internal.transport.RawConnection;
 import io.submarine.cluster.internal.transport.TransportSettings;
+import io.submarine.cluster.internal.transport.frame.FrameType;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -48,8 +49,6 @@ import static org.assertj.core.api.Assertions.assertThat;
  */
 @Tag("server")
 class HostileCallersTests {
-
-	private static final String SERVICE = "/submarine.cluster.v1.Cluster/";
 
 	@TempDir
 	private static Path root;
@@ -91,34 +90,36 @@ class HostileCallersTests {
 			.untilAsserted(() -> assertThat(leader.stats().port().connections()).isLessThanOrEqualTo(connections));
 	}
 
-	private static byte[] call(String method, byte[] message) throws IOException {
-		return RawConnection.conversation(TestCluster.NAME, SERVICE + method, message);
+	private static byte[] call(int type, byte[] message) {
+		return RawConnection.conversation(TestCluster.NAME, type, message);
 	}
 
-	private static Requests requests() {
-		return Requests.newBuilder()
-			.addRequests(CallRequest.newBuilder().setId(1).setStatus(StatusQuery.getDefaultInstance()))
-			.addRequests(TestClient.get("kept", Query.Consistency.LINEARIZABLE).setId(2).setTimeoutMillis(9))
-			.addRequests(CallRequest.newBuilder().setId(3).setKeepAlive(KeepAlive.newBuilder().addLeaseIds(7)))
-			.build();
+	private static List<byte[]> requests() {
+		return Stream
+			.of(CallRequest.newBuilder().setId(1).setStatus(StatusQuery.getDefaultInstance()),
+					TestClient.get("kept", Query.Consistency.LINEARIZABLE).setId(2).setTimeoutMillis(9),
+					CallRequest.newBuilder().setId(3).setKeepAlive(KeepAlive.newBuilder().addLeaseIds(7)))
+			.map((request) -> request.build().toByteArray())
+			.toList();
 	}
 
 	@Test
-	void leaderAndDataAreUnaffectedByRandomBytes() throws IOException {
+	void leaderAndDataAreUnaffectedByRandomBytes() {
 		List<byte[]> samples = new ArrayList<>();
-		samples.add(call("Call", requests().toByteArray()));
-		samples.add(call("Scan", ScanRequest.getDefaultInstance().toByteArray()));
-		samples.add(call("Feed", FeedRequest.newBuilder().setFromRevision(1).addPrefixes("").build().toByteArray()));
+		requests().forEach((request) -> samples.add(call(FrameType.CALL, request)));
+		samples.add(call(FrameType.SCAN, ScanRequest.getDefaultInstance().toByteArray()));
+		samples.add(call(FrameType.FEED,
+				FeedRequest.newBuilder().setFromRevision(1).addPrefixes("").build().toByteArray()));
 		Fuzz.run(samples, HostileCallersTests::send);
 	}
 
 	@Test
-	void leaderAndDataAreUnaffectedByRandomMessagesInValidFrames() throws IOException {
-		Fuzz.run(List.of(requests().toByteArray()), (input) -> send(call("Call", input)));
+	void leaderAndDataAreUnaffectedByRandomMessagesInValidFrames() {
+		Fuzz.run(requests(), (input) -> send(call(FrameType.CALL, input)));
 		Fuzz.run(List.of(FeedRequest.newBuilder().setFromRevision(1).addPrefixes("a").build().toByteArray()),
-				(input) -> send(call("Feed", input)));
+				(input) -> send(call(FrameType.FEED, input)));
 		Fuzz.run(List.of(ScanRequest.newBuilder().setPrefix("a").setPageSize(1).build().toByteArray()),
-				(input) -> send(call("Scan", input)));
+				(input) -> send(call(FrameType.SCAN, input)));
 	}
 
 	@Test
@@ -129,7 +130,8 @@ class HostileCallersTests {
 			.getLease()
 			.getId();
 		cluster.apply(ofHolder.setPut(Put.newBuilder().setKey(key).setLeaseId(lease)).build());
-		try (GrpcConnector connector = new GrpcConnector(TestCluster.NAME, "stranger", TransportSettings.DEFAULT)) {
+		try (NetworkConnector connector = new NetworkConnector(TestCluster.NAME, "stranger",
+				TransportSettings.DEFAULT)) {
 			Connection connection = connector.connect(leader.address());
 			Loopback.ask(connection);
 			TestClient client = new TestClient(connection);

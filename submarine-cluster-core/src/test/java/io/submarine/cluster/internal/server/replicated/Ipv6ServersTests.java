@@ -6,7 +6,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.stream.IntStream;
 
-import io.grpc.ClientCall;
 import org.awaitility.Awaitility;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -31,7 +30,7 @@ class Ipv6ServersTests {
 	private Path root;
 
 	@Test
-	void serversKeepOneRaftStreamPerPeerRegardlessOfAddressNotation() {
+	void serversKeepOneLinkPerPeerRegardlessOfAddressNotation() {
 		assertOneLinkEach(TransportSettings.DEFAULT);
 	}
 
@@ -67,8 +66,7 @@ class Ipv6ServersTests {
 			cluster.put("key", "value");
 			assertThat(cluster.servers())
 				.allSatisfy((server) -> assertThat(TestClient.of(server).read("key")).isEqualTo("value"));
-			Map<ClientCall<?, ?>, String> links = Awaitility.await()
-				.until(cluster.links()::ofRaft, (open) -> open.size() == 6);
+			Map<?, String> links = Awaitility.await().until(cluster.links()::ofRaft, (open) -> open.size() == 6);
 			assertThat(links.values()).doesNotHaveDuplicates();
 			// If a pair had two links, they would close each other several times a
 			// second.

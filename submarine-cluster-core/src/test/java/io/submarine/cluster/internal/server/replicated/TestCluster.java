@@ -35,7 +35,7 @@ import io.submarine.cluster.internal.protocol.SessionOpen;
 import io.submarine.cluster.internal.server.raft.JRaftNodes;
 import io.submarine.cluster.internal.server.storage.DiskMonitor;
 import io.submarine.cluster.internal.state.ClusterState;
-import io.submarine.cluster.internal.transport.GrpcConnector;
+import io.submarine.cluster.internal.transport.NetworkConnector;
 import io.submarine.cluster.internal.transport.TransportSettings;
 import io.submarine.cluster.testing.Addresses;
 import org.springframework.util.FileSystemUtils;
@@ -147,8 +147,7 @@ public final class TestCluster implements AutoCloseable {
 	}
 
 	private TransportSettings withLinks(char name, TransportSettings transport) {
-		return new TransportSettings(transport.limits(), transport.links(), transport.security(),
-				List.of(this.links.of(address(name))));
+		return this.links.of(address(name), transport);
 	}
 
 	private JRaftClusterServer launch(char name, TestSettings settings) {
@@ -406,7 +405,7 @@ public final class TestCluster implements AutoCloseable {
 	}
 
 	private RoutedClusterClient newClient(String memberName, @Nullable LocalServer local) {
-		GrpcConnector connector = new GrpcConnector(NAME, memberName, TransportSettings.DEFAULT);
+		NetworkConnector connector = new NetworkConnector(NAME, memberName, TransportSettings.DEFAULT);
 		this.clientCleanups.push(connector::close);
 		List<ServerAddress> list = this.servers.keySet().stream().map(this::address).toList();
 		RoutedClusterClient client = new RoutedClusterClient(ClientSettings.of(NAME, memberName, list), connector,

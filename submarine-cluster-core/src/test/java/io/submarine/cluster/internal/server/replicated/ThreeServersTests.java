@@ -31,7 +31,7 @@ import io.submarine.cluster.internal.protocol.Refusal;
 import io.submarine.cluster.internal.protocol.StatusQuery;
 import io.submarine.cluster.internal.protocol.StatusReply;
 import io.submarine.cluster.internal.protocol.Transaction;
-import io.submarine.cluster.internal.transport.GrpcConnector;
+import io.submarine.cluster.internal.transport.NetworkConnector;
 import io.submarine.cluster.internal.transport.Loopback;
 import io.submarine.cluster.internal.transport.TransportSettings;
 
@@ -213,7 +213,8 @@ class ThreeServersTests {
 	@Test
 	void remoteClientCanWriteAndReadThroughTheClusterPort() {
 		JRaftClusterServer leader = cluster.leader();
-		try (GrpcConnector connector = new GrpcConnector(TestCluster.NAME, "a-client", TransportSettings.DEFAULT)) {
+		try (NetworkConnector connector = new NetworkConnector(TestCluster.NAME, "a-client",
+				TransportSettings.DEFAULT)) {
 			Connection connection = connector.connect(leader.address());
 			Loopback.ask(connection);
 			TestClient client = new TestClient(connection);

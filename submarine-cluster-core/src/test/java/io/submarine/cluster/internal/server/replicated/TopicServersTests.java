@@ -24,7 +24,7 @@ import io.submarine.cluster.internal.support.concurrent.Loop;
 import io.submarine.cluster.internal.support.concurrent.Scheduler;
 import io.submarine.cluster.internal.topic.NumberListener;
 import io.submarine.cluster.internal.topic.Topics;
-import io.submarine.cluster.internal.transport.GrpcConnector;
+import io.submarine.cluster.internal.transport.NetworkConnector;
 import io.submarine.cluster.internal.transport.TransportSettings;
 import io.submarine.cluster.metadata.JsonMetadataSerializer;
 
@@ -174,7 +174,7 @@ class TopicServersTests {
 
 	private Topics connect(String servers, LocalServer local) {
 		ClientSettings settings = ClientSettings.of(TestCluster.NAME, "client", this.cluster.addresses(servers));
-		GrpcConnector connector = new GrpcConnector(TestCluster.NAME, "client", TransportSettings.DEFAULT);
+		NetworkConnector connector = new NetworkConnector(TestCluster.NAME, "client", TransportSettings.DEFAULT);
 		this.open.push(connector);
 		RoutedClusterClient client = new RoutedClusterClient(settings, connector, local);
 		this.open.push(client);

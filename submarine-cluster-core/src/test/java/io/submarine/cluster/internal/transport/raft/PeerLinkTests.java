@@ -4,6 +4,7 @@ import java.io.IOException;
 import java.net.InetAddress;
 import java.net.ServerSocket;
 import java.net.Socket;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
@@ -18,6 +19,7 @@ import com.alipay.sofa.jraft.rpc.RpcRequests.AppendEntriesRequest;
 import com.alipay.sofa.jraft.rpc.RpcRequests.AppendEntriesResponse;
 import com.alipay.sofa.jraft.rpc.RpcRequests.RequestVoteRequest;
 import com.alipay.sofa.jraft.util.Endpoint;
+import com.google.protobuf.Message;
 import io.netty.channel.EventLoopGroup;
 import io.netty.channel.MultiThreadIoEventLoopGroup;
 import io.netty.channel.nio.NioIoHandler;
@@ -25,6 +27,7 @@ import io.submarine.cluster.ServerAddress;
 import io.submarine.cluster.internal.security.Identity;
 import io.submarine.cluster.internal.security.SharedSecret;
 import io.submarine.cluster.internal.transport.Loopback;
+import io.submarine.cluster.internal.transport.guard.PortLimits;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -72,19 +75,30 @@ class PeerLinkTests {
 	}
 
 	@Test
-	void inFlightRequestsAreLimitedAndQueuedRequestsEventuallyComplete() throws Exception {
+	void heartbeatsAndVotesPassLogEntriesThatTheFollowerDoesNotRead() throws Exception {
 		LinkedBlockingQueue<Runnable> waiting = new LinkedBlockingQueue<>();
-		RecordingProcessor<AppendEntriesRequest> processor = this.ports.process(AppendEntriesRequest.class,
-				(context, request) -> waiting.add(() -> context.sendResponse(TwoPorts.appended(request))));
+		this.ports.process(AppendEntriesRequest.class, (context, request) -> {
+			Runnable respond = () -> context.sendResponse(TwoPorts.appended(request));
+			if (request.hasData()) {
+				waiting.add(respond);
+			}
+			else {
+				respond.run();
+			}
+		});
 		RpcClient client = this.ports.connected();
 		List<CompletableFuture<Object>> answers = new ArrayList<>();
-		for (int i = 0; i < 700; i++) {
-			answers.add(this.ports.invoke(client, TwoPorts.entries(i, 10), 60_000));
+		int count = 2 * PortLimits.REQUESTS_PER_CONNECTION;
+		for (int i = 0; i < count; i++) {
+			answers.add(this.ports.invoke(client, TwoPorts.entries(i, 4_000), 60_000));
 		}
-		Loopback.soon().until(() -> processor.requests.size() == 256);
-		for (int i = 0; i < 700; i++) {
+		Loopback.soon().until(() -> waiting.size() >= PortLimits.REQUESTS_PER_CONNECTION);
+		for (Message request : List.of(TwoPorts.entries(0, 0).toBuilder().clearData().build(), TwoPorts.vote())) {
+			assertThat(this.ports.invoke(client, request, 60_000)).succeedsWithin(Duration.ofMinutes(1));
+		}
+		assertThat(waiting.size()).as("the log entries that the follower has read").isLessThan(count * 3 / 4);
+		for (int i = 0; i < count; i++) {
 			waiting.poll(60, TimeUnit.SECONDS).run();
-			assertThat(processor.requests.size()).isLessThanOrEqualTo(i + 257);
 		}
 		awaitAll(answers);
 	}
@@ -98,36 +112,6 @@ class PeerLinkTests {
 		RpcClient client = this.ports.connected();
 		TwoPorts.assertFails(this.ports.invoke(client, TwoPorts.entries(1, 10), 100), InvokeTimeoutException.class);
 		TwoPorts.assertFails(this.ports.invoke(client, TwoPorts.vote(), 100), InvokeTimeoutException.class);
-	}
-
-	/**
-	 * The vote request uses a separate call, so the connection becomes idle and stops its
-	 * periodic timer while the vote is pending.
-	 */
-	@Test
-	void requestTimesOutOnAConnectionThatWasIdle() {
-		this.ports.process(AppendEntriesRequest.class, (context, request) -> {
-		});
-		this.ports.process(RequestVoteRequest.class, (context, request) -> {
-		});
-		RpcClient client = this.ports.connected();
-		TwoPorts.assertFails(this.ports.invoke(client, TwoPorts.vote(), 500), InvokeTimeoutException.class);
-		TwoPorts.assertFails(this.ports.invoke(client, TwoPorts.entries(1, 10), 100), InvokeTimeoutException.class);
-	}
-
-	@Test
-	void requestTimesOutAfterAResponseHasPostponedTheTimer() {
-		this.ports.process(AppendEntriesRequest.class, (context, request) -> {
-			if (request.getPrevLogIndex() == 1) {
-				context.sendResponse(TwoPorts.appended(request));
-			}
-		});
-		RpcClient client = this.ports.connected();
-		for (int i = 0; i < 3; i++) {
-			assertThat(this.ports.invoke(client, TwoPorts.entries(1, 10), 60_000).join())
-				.isEqualTo(TwoPorts.appended(TwoPorts.entries(1, 10)));
-			TwoPorts.assertFails(this.ports.invoke(client, TwoPorts.entries(2, 10), 100), InvokeTimeoutException.class);
-		}
 	}
 
 	@Test

@@ -24,7 +24,7 @@ import io.submarine.cluster.internal.server.storage.RaftLogFiles;
 import io.submarine.cluster.internal.support.concurrent.Clock;
 import io.submarine.cluster.internal.support.concurrent.TimeoutExtension;
 import io.submarine.cluster.internal.transport.ClusterPort;
-import io.submarine.cluster.internal.transport.Loopback;
+import io.submarine.cluster.internal.transport.TransportSettings;
 import io.submarine.cluster.testing.Addresses;
 
 /** A plain JRaft node with a cluster port, which can be stopped and started again. */
@@ -63,7 +63,7 @@ final class RaftMember implements AutoCloseable {
 	ServerAddress bind() {
 		this.executor = Executors.newFixedThreadPool(4);
 		this.inOrder = Executors.newSingleThreadExecutor();
-		this.port = new ClusterPort(GROUP, this.address, Loopback.settings(this.links.of(this.address)));
+		this.port = new ClusterPort(GROUP, this.address, this.links.of(this.address, TransportSettings.DEFAULT));
 		this.raft = new RaftTransport(this.port, new TimeoutExtension(Clock.SYSTEM));
 		RaftEnvironment.registerProcessors(this.raft.server(), this.executor, this.inOrder);
 		this.address = this.port.start();

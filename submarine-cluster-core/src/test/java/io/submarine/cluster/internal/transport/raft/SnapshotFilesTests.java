@@ -65,7 +65,7 @@ class SnapshotFilesTests {
 	@Test
 	void fileIsServedIfJRaftFormatsTheReaderIdWithArabicDigits() throws Exception {
 		String uri = String.format(Locale.forLanguageTag("ar-EG-u-nu-arab"), "remote://leader:1/%d", this.reader);
-		((GrpcRaftServer) this.ports.server).offer(new Endpoint("peer", 1), uri);
+		((RaftRpcServer) this.ports.server).offer(new Endpoint("peer", 1), uri);
 		assertThat(ask(this.reader, "data").getData().toStringUtf8()).isEqualTo("data");
 	}
 
@@ -87,7 +87,7 @@ class SnapshotFilesTests {
 	}
 
 	private void offer(long snapshot) {
-		((GrpcRaftServer) this.ports.server).offer(new Endpoint("peer", 1), "remote://leader:1/" + snapshot);
+		((RaftRpcServer) this.ports.server).offer(new Endpoint("peer", 1), "remote://leader:1/" + snapshot);
 	}
 
 	private static void assertRefused(GetFileResponse response) {
