@@ -214,7 +214,8 @@ public final class FrameSocket extends ChannelInboundHandlerAdapter {
 		}
 		finally {
 			// TLS would wait until the other side has read the queued data. A connection
-			// that was never established has none, and its TLS alert tells the other side why.
+			// that was never established has none, and its TLS alert tells the other side
+			// why.
 			ChannelHandlerContext outermost = (this.checks != null) ? this.channel.pipeline().firstContext() : null;
 			var _ = (outermost != null) ? outermost.close() : this.channel.close();
 		}

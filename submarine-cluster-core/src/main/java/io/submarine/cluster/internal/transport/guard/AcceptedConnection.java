@@ -151,8 +151,10 @@ public final class AcceptedConnection implements AuthenticationContext, FrameSoc
 				this.guard.count(refusal, this, "the caller " + cause.getMessage());
 			}
 			if (refusal == ConnectionRefusal.HOSTILE && !isAccepted()) {
-				// A caller that uses TLS learns from any response that this server does not.
-				this.socket.sendLast(frameOf(GreetingRules.reject(GreetingReply.Verdict.INCOMPATIBLE, "the caller " + cause.getMessage())));
+				// A caller that uses TLS learns from any response that this server does
+				// not.
+				this.socket.sendLast(frameOf(
+						GreetingRules.reject(GreetingReply.Verdict.INCOMPATIBLE, "the caller " + cause.getMessage())));
 			}
 		}
 		if (this.responder != null) {
