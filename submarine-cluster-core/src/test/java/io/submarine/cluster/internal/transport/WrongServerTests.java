@@ -95,7 +95,7 @@ class WrongServerTests {
 			ConnectionAttempt attempt = new ConnectionAttempt(server, new Identity(Loopback.CLUSTER, "test", false), 1,
 					loop, TransportSettings.DEFAULT, () -> outcome.complete("connected"),
 					(failure) -> outcome.complete(failure.message()));
-			List<InetAddress> addresses = List.of(InetAddress.getByName("::1"), InetAddress.getByName(server.host()));
+			List<InetAddress> addresses = List.of(InetAddress.ofLiteral("::1"), InetAddress.ofLiteral(server.host()));
 			loop.execute(() -> attempt.connect(addresses));
 			assertThat(outcome).succeedsWithin(Duration.ofMinutes(1)).isEqualTo("connected");
 		}
