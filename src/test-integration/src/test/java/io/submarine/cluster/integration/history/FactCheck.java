@@ -11,7 +11,8 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Checks that the results for one key are consistent. Each version must have one value,
- * and each value must have one version and come from a write that was not rejected.
+ * and each value must have one version and come from a write that was not rejected. A
+ * compare-and-set must succeed if and only if it finds the expected version.
  */
 final class FactCheck {
 
@@ -32,6 +33,9 @@ final class FactCheck {
 
 	List<Violation> check() {
 		this.calls.stream().filter(Call::isFact).forEach(this::check);
+		this.calls.stream()
+			.filter((call) -> call.kind() == Call.Kind.READ && call.version() == call.expected())
+			.forEach((found) -> this.violations.add(new Violation(Rule.CONDITION_WAS_MET, found.toString())));
 		return this.violations;
 	}
 
@@ -69,6 +73,9 @@ final class FactCheck {
 		}
 		else if (write.kind() == Call.Kind.REFUSED) {
 			add(Rule.REFUSED_WRITE_DONE, write, fact);
+		}
+		else if (write.isConditional() && fact.version() != write.expected() + 1) {
+			add(Rule.CONDITION_IGNORED, write, fact);
 		}
 	}
 

@@ -53,16 +53,21 @@ class HistoryCheckerBruteForceTests {
 			long end = begin + random.nextInt(6);
 			boolean unknown = random.nextInt(3) == 0;
 			calls.add(new Call(unknown ? Call.Kind.UNKNOWN : Call.Kind.WRITTEN, "key", "v" + i,
-					unknown ? 0 : 1 + random.nextInt(writes), begin, end));
+					unknown ? 0 : 1 + random.nextInt(writes), begin, end, expected(random, writes)));
 		}
 		while (calls.size() < LONGEST && random.nextInt(4) > 0) {
 			Call write = calls.get(random.nextInt(writes));
 			long version = write.isFact() ? write.version() : random.nextInt(writes + 1);
 			long begin = random.nextInt(14);
 			calls.add(new Call(Call.Kind.READ, "key", (version > 0) ? write.value() : null, version, begin,
-					begin + random.nextInt(6)));
+					begin + random.nextInt(6), expected(random, writes)));
 		}
 		return calls;
+	}
+
+	/** Makes every fourth call a compare-and-set, which has failed if it is a read. */
+	private static long expected(Random random, int writes) {
+		return (random.nextInt(4) == 0) ? random.nextInt(writes) : Call.ANY;
 	}
 
 	/**
@@ -91,10 +96,11 @@ class HistoryCheckerBruteForceTests {
 	}
 
 	private static boolean canBeNext(Call call, @Nullable String value, long version) {
+		boolean allowed = !call.isConditional() || call.expected() == version;
 		return switch (call.kind()) {
-			case UNKNOWN -> true;
-			case WRITTEN -> call.version() == version + 1;
-			case READ -> call.version() == version && Objects.equals(call.value(), value);
+			case UNKNOWN -> allowed;
+			case WRITTEN -> allowed && call.version() == version + 1;
+			case READ -> call.version() == version && call.expected() != version && Objects.equals(call.value(), value);
 			default -> throw new IllegalStateException();
 		};
 	}

@@ -167,6 +167,41 @@ class HistoryCheckerTests {
 		assertThat(rules()).containsExactly(Rule.NO_LAST_READ);
 	}
 
+	@Test
+	void twoSuccessfulCompareAndSetsOfOneVersionAreDetected() {
+		conditional(Call.Kind.WRITTEN, "a", 1, 0);
+		conditional(Call.Kind.WRITTEN, "b", 2, 0);
+		read("b", 2, 2, 3);
+		assertThat(rules()).containsOnly(Rule.CONDITION_IGNORED);
+	}
+
+	@Test
+	void ignoredConditionOfAWriteWithAnUnknownOutcomeIsDetected() {
+		conditional(Call.Kind.UNKNOWN, "a", 0, 5);
+		read("a", 1, 2, 3);
+		assertThat(rules()).containsExactly(Rule.CONDITION_IGNORED);
+	}
+
+	@Test
+	void compareAndSetThatFailsAtTheExpectedVersionIsDetected() {
+		conditional(Call.Kind.READ, null, 0, 0);
+		assertThat(rules()).containsExactly(Rule.CONDITION_WAS_MET);
+	}
+
+	@Test
+	void compareAndSetWithAnUnknownOutcomeAccountsOnlyForTheVersionAfterTheExpectedOne() {
+		conditional(Call.Kind.UNKNOWN, "u", 0, 1);
+		written("a", 2, 2, 3);
+		read("a", 2, 4, 5);
+		assertThat(rules()).containsExactly(Rule.VERSION_OF_NO_WRITE);
+		conditional(Call.Kind.UNKNOWN, "v", 0, 0);
+		assertThat(rules()).isEmpty();
+	}
+
+	private void conditional(Call.Kind kind, String value, long version, long expected) {
+		this.calls.add(new Call(kind, "key", value, version, 0, 1, expected));
+	}
+
 	private void written(String value, long version, long begin, long end) {
 		this.calls.add(new Call(Call.Kind.WRITTEN, "key", value, version, begin, end));
 	}

@@ -8,7 +8,7 @@ import io.submarine.cluster.integration.history.Violation.Rule;
 /**
  * Checks that each write increments the version of a key by exactly one. A version that
  * no client observed must belong to a write with an unknown outcome that started early
- * enough.
+ * enough, and whose condition allows that version.
  */
 final class VersionCheck {
 
@@ -24,14 +24,13 @@ final class VersionCheck {
 	List<Violation> check() {
 		List<Violation> violations = new ArrayList<>();
 		long highest = this.calls.stream().mapToLong(Call::version).max().orElse(0);
-		List<Long> begins = this.calls.stream()
+		List<Call> unseen = this.calls.stream()
 			.filter((call) -> call.kind() == Call.Kind.UNKNOWN && this.facts.versionOf(call) == 0)
-			.map(Call::begin)
-			.sorted()
 			.toList();
+		List<Long> begins = unseen.stream().filter((call) -> !call.isConditional()).map(Call::begin).sorted().toList();
 		int used = 0;
 		for (long version = 1; version < highest; version++) {
-			if (!this.facts.isKnown(version)) {
+			if (!this.facts.isKnown(version) && !hasConditionalWrite(unseen, version)) {
 				// Deadlines never decrease with the version, so it is always best to
 				// assign the earliest unused write.
 				if (used == begins.size() || begins.get(used) > deadline(version)) {
@@ -44,6 +43,11 @@ final class VersionCheck {
 			}
 		}
 		return violations;
+	}
+
+	/** Such a write can explain no other version, so it is always best to assign it. */
+	private boolean hasConditionalWrite(List<Call> unseen, long version) {
+		return unseen.stream().anyMatch((call) -> call.expected() == version - 1 && call.begin() <= deadline(version));
 	}
 
 	/**

@@ -38,6 +38,12 @@ record Violation(Rule rule, String text) {
 		/** A write was applied after its call reported that it was not. */
 		REFUSED_WRITE_DONE,
 
+		/** A compare-and-set replaced another version than the expected one. */
+		CONDITION_IGNORED,
+
+		/** A compare-and-set failed although it found the expected version. */
+		CONDITION_WAS_MET,
+
 		/** No write explains a version: one was skipped, or a write was applied twice. */
 		VERSION_OF_NO_WRITE,
 
