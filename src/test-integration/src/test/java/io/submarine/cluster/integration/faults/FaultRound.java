@@ -40,8 +40,8 @@ record FaultRound(List<Step> steps, long seed) {
 	 * Returns all faults in random order, again and again. Independent draws could omit a
 	 * fault for a long time.
 	 */
-	private static Iterator<Fault> shuffled(Stream<Fault> faults, Random random) {
-		List<Fault> deck = new ArrayList<>(faults.toList());
+	static <F> Iterator<F> shuffled(Stream<F> faults, Random random) {
+		List<F> deck = new ArrayList<>(faults.toList());
 		return Stream.generate(() -> {
 			Collections.shuffle(deck, random);
 			return List.copyOf(deck);

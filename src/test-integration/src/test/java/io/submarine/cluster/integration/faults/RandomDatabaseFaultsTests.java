@@ -2,7 +2,6 @@ package io.submarine.cluster.integration.faults;
 
 import java.io.IOException;
 import java.time.Duration;
-import java.time.temporal.ChronoUnit;
 import java.util.Iterator;
 import java.util.List;
 import java.util.Random;
@@ -26,8 +25,6 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.condition.EnabledOnOs;
 import org.junit.jupiter.api.condition.OS;
 import org.junit.jupiter.api.extension.RegisterExtension;
-
-import org.springframework.boot.convert.DurationStyle;
 
 import static io.submarine.cluster.integration.faults.FaultInjector.log;
 import static io.submarine.cluster.integration.processes.DatabaseDeployment.await;
@@ -55,8 +52,6 @@ import static org.junit.jupiter.api.Assumptions.assumeTrue;
 @Timeout(value = 1, unit = TimeUnit.DAYS)
 class RandomDatabaseFaultsTests {
 
-	private static final long SHORT_FORM_SEED = 10;
-
 	private static final Duration FLUSH_DELAY = Duration.ofMillis(1);
 
 	private static final Pattern RUN = Pattern.compile(JOB_RUN + "(\\S+) with token \\d+\\.");
@@ -68,8 +63,7 @@ class RandomDatabaseFaultsTests {
 
 	private final InstanceWorkload load = new InstanceWorkload(this.purchases);
 
-	private final long seed = Long.getLong("faults.seed",
-			FaultForm.choose(SHORT_FORM_SEED, System.currentTimeMillis()));
+	private final long seed = FaultForm.seed();
 
 	private final int replicas = Integer.getInteger("faults.replicas",
 			FaultForm.choose(2, new Random(this.seed).nextInt(1, 4)));
@@ -119,8 +113,7 @@ class RandomDatabaseFaultsTests {
 	}
 
 	private void run(FaultyDatabase database, List<Fault> faults, String defaultDuration) throws Exception {
-		Duration duration = DurationStyle.detectAndParse(System.getProperty("faults.duration", defaultDuration),
-				ChronoUnit.SECONDS);
+		Duration duration = FaultForm.duration(defaultDuration);
 		log("Running with -Dfaults.seed=%s -Dfaults.replicas=%s -Dfaults.duration=%ss".formatted(this.seed,
 				this.replicas, duration.toSeconds()));
 		database.execute(Purchases.CREATE_TABLE, "GRANT ALL ON purchase TO app");

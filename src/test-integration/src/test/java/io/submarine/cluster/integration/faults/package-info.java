@@ -23,6 +23,10 @@
  * {@code ThreadLoopTests}</td>
  * </tr>
  * <tr>
+ * <td>stale reads from a deposed leader</td>
+ * <td>{@code RandomServerListFaultsTests}, {@code LeaderPausedTests}</td>
+ * </tr>
+ * <tr>
  * <td>busy servers that were mistaken for failed servers</td>
  * <td>{@code CpuStarvationTests}, {@code SlowFollowersTests},
  * {@code SlowServersTests}</td>

@@ -96,7 +96,7 @@ public class LockingMain {
 	 * Holds the lock for a number of samples instead of a fixed time, so that the holder
 	 * checks the lock again after a process pause.
 	 */
-	private static void holdFor(Cluster cluster, String name, long millis) {
+	public static void holdFor(Cluster cluster, String name, long millis) {
 		try (ClusterLock lock = cluster.locks().acquire(name)) {
 			watch(lock, name, millis / 20);
 		}

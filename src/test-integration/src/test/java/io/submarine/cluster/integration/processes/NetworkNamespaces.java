@@ -8,20 +8,28 @@ import java.util.stream.IntStream;
 import io.submarine.cluster.ServerAddress;
 
 /**
- * A network apart from that of the machine: a namespace for each of three servers, and
- * one for the clients with a bridge that joins all. Messages from one server to another
- * can be lost in one direction alone: they are sent to a hardware address that does not
- * exist. Needs root and the {@code ip} command.
+ * A network apart from that of the machine: a namespace for each server, and one for the
+ * clients with a bridge that joins all. Messages from one server to another can be lost
+ * in one direction alone: they are sent to a hardware address that does not exist. Needs
+ * root and the {@code ip} command.
  *
  * @param name what the names of the namespaces begin with
+ * @param hosts the number of namespaces for servers, which can also hold clients that are
+ * to be cut off
  */
-public record NetworkNamespaces(String name) implements ServerNetwork {
-
-	private static final int SERVERS = 3;
+public record NetworkNamespaces(String name, int hosts) implements ServerNetwork {
 
 	private static final String NETWORK = "10.77.0.";
 
 	private static final String UNKNOWN_ADDRESS = "02:00:00:00:00:fe";
+
+	/**
+	 * A network for three servers.
+	 * @param name what the names of the namespaces begin with
+	 */
+	public NetworkNamespaces(String name) {
+		this(name, 3);
+	}
 
 	/**
 	 * Whether this process may create network namespaces.
@@ -48,7 +56,7 @@ public record NetworkNamespaces(String name) implements ServerNetwork {
 		inClients("addr add " + NETWORK + "254/24 dev bridge");
 		inClients("link set bridge up");
 		inClients("link set lo up");
-		for (int server = 0; server < SERVERS; server++) {
+		for (int server = 0; server < this.hosts; server++) {
 			ip("netns add " + namespace(server));
 			ip("link add to%s netns %s type veth peer name eth0 netns %s".formatted(server, clients(),
 					namespace(server)));
@@ -61,7 +69,7 @@ public record NetworkNamespaces(String name) implements ServerNetwork {
 
 	/** Removes the namespaces. All processes in them must have exited. */
 	public void remove() {
-		IntStream.range(0, SERVERS).forEach((server) -> run(List.of("ip", "netns", "del", namespace(server))));
+		IntStream.range(0, this.hosts).forEach((server) -> run(List.of("ip", "netns", "del", namespace(server))));
 		run(List.of("ip", "netns", "del", clients()));
 	}
 
@@ -96,7 +104,7 @@ public record NetworkNamespaces(String name) implements ServerNetwork {
 
 	/** Heals all network partitions. */
 	public void heal() {
-		IntStream.range(0, SERVERS).forEach((server) -> in(server, "neigh flush all nud permanent"));
+		IntStream.range(0, this.hosts).forEach((server) -> in(server, "neigh flush all nud permanent"));
 	}
 
 	private String clients() {
