@@ -149,8 +149,7 @@ record EngineSettings(ClusterName name, ProcessRole role, ClusterProperties prop
 				(int) upTo(MAX_CONNECTIONS, "server.max-connections-per-address",
 						this.properties.server().maxConnectionsPerAddress()),
 				(int) upTo(MAX_CONNECTIONS, "server.max-connections", this.properties.server().maxConnections())),
-				LinkSettings.DEFAULT, TestHooks.of(this.context).decorate(security),
-				this.properties.environment()));
+				LinkSettings.DEFAULT, TestHooks.of(this.context).decorate(security), this.properties.environment()));
 	}
 
 	ClusterEventTemplate.Settings listeners(boolean virtualThreads, ObservationRegistry observations) {

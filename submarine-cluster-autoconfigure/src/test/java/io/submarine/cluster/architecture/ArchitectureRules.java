@@ -355,8 +355,8 @@ final class ArchitectureRules {
 
 	ArchRule nettyStaysInTheTransport() {
 		return noClasses().that(not(inWiring()))
-			.and(not(this.layers.in("internal.transport", "internal.transport.frame", "internal.transport.guard", "internal.transport.raft",
-					"internal.security")))
+			.and(not(this.layers.in("internal.transport", "internal.transport.frame", "internal.transport.guard",
+					"internal.transport.raft", "internal.security")))
 			.should()
 			.dependOnClassesThat(resideInAnyPackage("io.netty.."))
 			.because("only the transport knows what carries the messages; go through Connector and ClusterService of"

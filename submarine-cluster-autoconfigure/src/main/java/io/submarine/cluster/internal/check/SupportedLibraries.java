@@ -18,11 +18,11 @@ import org.springframework.core.NativeDetector;
 import org.springframework.core.io.UrlResource;
 
 /**
- * Checks at startup that the versions of Spring Boot, Netty and Protocol Buffers
- * are supported. The application's dependency management determines these versions.
- * Without this check, an incompatible version would fail later on a background thread,
- * typically with a {@link NoSuchMethodError}. The classes of Netty are looked up
- * as resources, because a single instance does not load them.
+ * Checks at startup that the versions of Spring Boot, Netty and Protocol Buffers are
+ * supported. The application's dependency management determines these versions. Without
+ * this check, an incompatible version would fail later on a background thread, typically
+ * with a {@link NoSuchMethodError}. The classes of Netty are looked up as resources,
+ * because a single instance does not load them.
  */
 public final class SupportedLibraries {
 
@@ -30,7 +30,7 @@ public final class SupportedLibraries {
 	 * The required provider of each service for which several jars contain a service
 	 * file. A build that merges the jars can keep only one of those files by mistake.
 	 */
-	static final Map<String, String> PROVIDERS = Map.of( "com.alipay.sofa.jraft.rpc.RaftRpcFactory",
+	static final Map<String, String> PROVIDERS = Map.of("com.alipay.sofa.jraft.rpc.RaftRpcFactory",
 			"io.submarine.cluster.internal.transport.raft.PortRpcFactory",
 			"com.alipay.sofa.jraft.util.timer.RaftTimerFactory",
 			"io.submarine.cluster.internal.server.raft.ElectionTimer$Factory");

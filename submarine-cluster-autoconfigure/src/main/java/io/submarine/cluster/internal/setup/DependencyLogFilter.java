@@ -23,9 +23,9 @@ import com.google.errorprone.annotations.concurrent.GuardedBy;
 
 /**
  * Redirects to the {@link LogQueue} what JRaft logs, and what any other dependency, such
- * as Netty, Hikari or a JDBC driver, logs on an engine thread. These libraries
- * create their own loggers, so only the logging system can intercept their messages. Also
- * drops JRaft's errors about an interrupted election. Requires Logback on the class path.
+ * as Netty, Hikari or a JDBC driver, logs on an engine thread. These libraries create
+ * their own loggers, so only the logging system can intercept their messages. Also drops
+ * JRaft's errors about an interrupted election. Requires Logback on the class path.
  */
 public final class DependencyLogFilter extends TurboFilter implements LoggerContextListener, AutoCloseable {
 

@@ -80,8 +80,8 @@ public final class MemberSwarm {
 			.toList();
 		LinkSettings usual = LinkSettings.DEFAULT;
 		this.connector = new NetworkConnector(ProductClient.CLUSTER, name,
-				new TransportSettings(PortLimits.DEFAULT, new LinkSettings(usual.connectTimeout(), LOOK,
-						usual.silence(), usual.maximumPendingBytes()),
+				new TransportSettings(PortLimits.DEFAULT,
+						new LinkSettings(usual.connectTimeout(), LOOK, usual.silence(), usual.maximumPendingBytes()),
 						ConnectionSecurity.NONE));
 	}
 

@@ -46,7 +46,8 @@ public final class ProductServer {
 		server.applicationReady();
 		RoutedClusterClient client = new RoutedClusterClient(
 				ClientSettings.of(ProductClient.CLUSTER, self.toString(), peers),
-				new NetworkConnector(ProductClient.CLUSTER, self.toString(), TransportSettings.DEFAULT), server.local());
+				new NetworkConnector(ProductClient.CLUSTER, self.toString(), TransportSettings.DEFAULT),
+				server.local());
 		client.start();
 		ServerProgram.run(() -> status(server.view()),
 				Map.of("heartbeats", (request) -> Message.of("done").with("heartbeats", server.heartbeats()), "writes",

@@ -66,7 +66,8 @@ class PodOrderTests {
 	@Timeout(1200)
 	void statefulSetGrowsAndShrinksAndNoCallFails() throws Exception {
 		apply(3, 3);
-		try (NetworkConnector connector = new NetworkConnector(ClusterProcesses.CLUSTER, "client", TransportSettings.DEFAULT);
+		try (NetworkConnector connector = new NetworkConnector(ClusterProcesses.CLUSTER, "client",
+				TransportSettings.DEFAULT);
 				RoutedClusterClient client = new RoutedClusterClient(
 						ClientSettings.of(ClusterProcesses.CLUSTER, "client", addresses(3)), connector, null)) {
 			client.start();
