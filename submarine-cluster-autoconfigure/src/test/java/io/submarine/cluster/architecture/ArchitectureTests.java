@@ -223,8 +223,7 @@ class ArchitectureTests {
 
 		}
 		assertThat(callers(LIBRARY, CHANGES_JVM)).containsOnly("ClusterEnvironmentPostProcessor",
-				"DefaultLogLevelsListener", "DependencyLogFilter", "LockFile", "RaftEnvironment", "RaftNode",
-				"ServerNameResolver");
+				"DefaultLogLevelsListener", "DependencyLogFilter", "LockFile", "RaftEnvironment", "RaftNode");
 		assertThat(callers(new ClassFileImporter().importClasses(ChangesTheJvm.class), CHANGES_JVM)).hasSize(3);
 	}
 

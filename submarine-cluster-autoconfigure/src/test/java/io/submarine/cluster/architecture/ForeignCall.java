@@ -39,8 +39,8 @@ final class ForeignCall {
 		return confine(
 				"InetAddress\\.get(ByName|AllByName|LocalHost|HostName|CanonicalHostName)\\("
 						+ "|InetSocketAddress\\.<init>\\(java\\.lang\\.String|HostNames\\.lookUp\\(",
-				"a DNS lookup can hang; resolve names at startup or through ServerNameResolver",
-				"HostNames|ServerNameResolver|ServerAddress|ClusterPort|LeaderProbe|LocalAddresses"
+				"a DNS lookup can hang; resolve names at startup or through LastKnownAddresses",
+				"HostNames|LastKnownAddresses|ServerAddress|ClusterPort|LeaderProbe|LocalAddresses"
 						+ "|ClusterSecurity|DatabaseSetup");
 	}
 
