@@ -46,6 +46,12 @@
 				</exclusion>
 			</exclusions>
 		</dependency>
+		<!-- With TLS, ZooKeeper uses Netty and asks for these classes. The version is that of jetcd's Netty. -->
+		<dependency>
+			<groupId>io.netty</groupId>
+			<artifactId>netty-transport-classes-epoll</artifactId>
+			<version>4.2.15.Final</version>
+		</dependency>
 		<!-- For the server of ZooKeeper. -->
 		<dependency>
 			<groupId>io.dropwizard.metrics</groupId>

@@ -45,7 +45,8 @@ public class FeatureApplication {
 			context.getBeanProvider(Cluster.class)
 				.ifAvailable((cluster) -> settle(cluster, ServerAddress.parse(request.text("leader"))));
 			return Message.of("done");
-		}));
+		}, "serves-as-follower", (request) -> Message.of("done")
+			.with("answer", context.getBean(Cluster.class).server().orElseThrow().view().role() == RaftRole.FOLLOWER)));
 	}
 
 	private static void settle(Cluster cluster, ServerAddress leader) {

@@ -27,7 +27,7 @@ import org.apache.zookeeper.ZooKeeper;
 
 /**
  * A client process of ZooKeeper, which uses the asynchronous API for data, and Curator
- * for locks and elections. The argument lists the addresses of the servers.
+ * for locks and elections. The argument lists the servers that it may connect to.
  */
 public final class ZooKeeperClient implements Store {
 
@@ -38,8 +38,14 @@ public final class ZooKeeperClient implements Store {
 	private final ZooKeeper client;
 
 	private ZooKeeperClient(String servers) throws Exception {
-		this.curator = CuratorFrameworkFactory.newClient(servers, SESSION_MILLIS, SESSION_MILLIS,
-				new RetryNTimes(10, 500));
+		this.curator = CuratorFrameworkFactory.builder()
+			.connectString(servers)
+			// Curator would otherwise replace the given servers with all servers.
+			.ensembleTracker(false)
+			.sessionTimeoutMs(SESSION_MILLIS)
+			.connectionTimeoutMs(SESSION_MILLIS)
+			.retryPolicy(new RetryNTimes(10, 500))
+			.build();
 		this.curator.start();
 		this.curator.blockUntilConnected();
 		this.client = this.curator.getZookeeperClient().getZooKeeper();

@@ -8,7 +8,9 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 
+import io.submarine.cluster.benchmark.Message;
 import io.submarine.cluster.benchmark.server.ServerProgram;
+import org.apache.zookeeper.client.ZKClientConfig;
 import org.apache.zookeeper.server.quorum.QuorumPeerMain;
 
 /**
@@ -28,13 +30,18 @@ public final class ZooKeeperServer {
 				"admin.enableServer=false", "dataDir=" + folder));
 		for (String address : all) {
 			int port = URI.create("//" + address).getPort();
-			settings
-				.add("server.%s=127.0.0.1:%s:%s;%s".formatted(all.indexOf(address) + 1, port + 1, port + 2, address));
+			settings.add("server.%s=127.0.0.1:%s:%s".formatted(all.indexOf(address) + 1, port + 1, port + 2));
 		}
+		// With TLS, no port accepts plain connections.
+		boolean tls = Boolean.getBoolean(ZKClientConfig.SECURE_CLIENT);
+		String port = tls ? "secureClientPort" : "clientPort";
+		settings.addAll(List.of("sslQuorum=" + tls, port + "Address=127.0.0.1",
+				port + "=" + URI.create("//" + arguments[0]).getPort()));
 		Path file = Files.write(folder.resolve("zoo.cfg"), settings);
 		Peer server = new Peer();
 		new Thread(() -> server.run(file)).start();
-		ServerProgram.run(server::status, Map.of());
+		ServerProgram.run(server::status, Map.of("serves-as-follower",
+				(request) -> Message.of("done").with("answer", server.servesAsFollower())));
 	}
 
 	private static final class Peer extends QuorumPeerMain {
@@ -46,6 +53,11 @@ public final class ZooKeeperServer {
 			catch (Exception ex) {
 				throw new IllegalStateException("The ZooKeeper server failed", ex);
 			}
+		}
+
+		private boolean servesAsFollower() {
+			var active = this.quorumPeer.getActiveServer();
+			return active != null && active.getState().equals("follower") && active.getNumAliveConnections() > 0;
 		}
 
 		private ServerProgram.Status status() {

@@ -42,6 +42,17 @@ public final class ClientProgram {
 		CommandLoop.run(commands);
 	}
 
+	/**
+	 * Returns an answer of this program.
+	 * @throws IllegalStateException if it reports a failed workload
+	 */
+	public static Message checked(Message answer) {
+		if (answer.fields().containsKey("error")) {
+			throw new IllegalStateException(answer.text("error"));
+		}
+		return answer;
+	}
+
 	private Message prepare(Message request) throws Exception {
 		Trial trial = Trial.begin(request);
 		String name = request.text("workload");

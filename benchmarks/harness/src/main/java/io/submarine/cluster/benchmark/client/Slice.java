@@ -61,7 +61,8 @@ final class Slice {
 			.with("count", slice.latencies.count())
 			.with("nanos", System.nanoTime() - slice.start)
 			.with("median", slice.latencies.percentile(0.5))
-			.with("tail", slice.latencies.percentile(0.99));
+			.with("tail", slice.latencies.percentile(0.99))
+			.with("longest", slice.latencies.percentile(1));
 	}
 
 	/** Makes one call after the other, without growing the stack. */

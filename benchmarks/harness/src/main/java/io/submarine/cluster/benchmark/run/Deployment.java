@@ -13,7 +13,6 @@ import java.sql.Statement;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.UnaryOperator;
@@ -34,6 +33,9 @@ final class Deployment implements AutoCloseable {
 
 	static final List<String> PEERS = List.of("jackson", "jraft", "etcd", "zookeeper", "redis", "sql", "local");
 
+	/** The systems that use TLS on all of their connections if it is requested. */
+	static final List<String> WITH_TLS = List.of("server", "client", "zookeeper");
+
 	static final Duration LIMIT = Duration.ofMinutes(10);
 
 	private static final String PACKAGE = "io.submarine.cluster.benchmark.";
@@ -42,11 +44,16 @@ final class Deployment implements AutoCloseable {
 
 	private final Path folder;
 
-	private final UnaryOperator<String> library;
+	/** The servers that must remain followers, because the callers use them. */
+	private final List<CompletableFuture<Child>> followers = new ArrayList<>();
 
-	private final List<String> properties;
+	private final List<String> jvmOptions = new ArrayList<>();
 
-	private final boolean optimizing;
+	private final FeatureOptions options;
+
+	private final Path benchmarks;
+
+	private String leader;
 
 	private PostgresServer postgres;
 
@@ -58,16 +65,16 @@ final class Deployment implements AutoCloseable {
 
 	/**
 	 * Creates a deployment without processes.
-	 * @param library replaces this checkout's library in a class path
-	 * @param properties further arguments for the Spring Boot applications
-	 * @param optimizing whether the JVMs use their optimizing compiler
+	 * @param other the checkout whose library runs this checkout's workloads. The library
+	 * gets its own dependencies, which can differ from those of this checkout
 	 */
-	Deployment(Path folder, UnaryOperator<String> library, List<String> properties, boolean optimizing)
-			throws IOException {
+	Deployment(Path folder, FeatureOptions options, Optional<Path> other) throws IOException {
 		this.folder = Files.createDirectories(folder);
-		this.library = library;
-		this.properties = properties;
-		this.optimizing = optimizing;
+		this.options = options;
+		this.benchmarks = other.orElse(Path.of("")).resolve("benchmarks");
+		// A compiler thread that ends would take its CPU time into the process's total.
+		this.jvmOptions.add("-XX:-UseDynamicNumberOfCompilerThreads");
+		this.jvmOptions.add("-XX:TieredStopAtLevel=" + (options.optimizing() ? 4 : 1));
 	}
 
 	/** Returns the program that a system needs, if that program is not installed. */
@@ -94,14 +101,28 @@ final class Deployment implements AutoCloseable {
 			case "sql" -> startApplications(system, startPostgres());
 			case "redis" -> startApplications(system, startRedis());
 			case "local" -> this.caller = application(system, "caller");
+			case "zookeeper" -> startZooKeeper(servers);
 			default -> startCoordinator(system, servers);
 		}
 		for (CompletableFuture<Child> process : this.processes) {
 			process.join();
 		}
+		this.leader = servers.get(2);
+		settle();
+	}
+
+	/** Waits until the system accepts writes, and moves this library's Raft leader. */
+	void settle() {
 		for (CompletableFuture<Child> process : this.processes) {
-			process.join().ask(Message.of("settle").with("leader", servers.get(2)), LIMIT);
+			process.join().ask(Message.of("settle").with("leader", this.leader), LIMIT);
 		}
+	}
+
+	/** Returns false if a caller that should use a follower does not. */
+	boolean callsFollowers() {
+		return this.followers.stream()
+			.allMatch((server) -> Boolean
+				.parseBoolean(server.join().ask(Message.of("serves-as-follower"), LIMIT).text("answer")));
 	}
 
 	/** The last server becomes the Raft leader, so that all runs call the same way. */
@@ -115,6 +136,7 @@ final class Deployment implements AutoCloseable {
 		if (system.equals("server")) {
 			this.caller = this.processes.get(0);
 			this.partner = this.processes.get(1);
+			this.followers.addAll(List.of(this.caller, this.partner));
 		}
 		else {
 			startApplications(system, list, "--submarine.cluster.role=client");
@@ -130,21 +152,60 @@ final class Deployment implements AutoCloseable {
 		List<String> all = new ArrayList<>(List.of("--spring.profiles.active=" + system + "," + role + "-role",
 				"--submarine.cluster.data-dir=" + data()));
 		all.addAll(List.of(arguments));
-		all.addAll(this.properties);
+		if (this.options.tls) {
+			all.add("--submarine.cluster.security.mode=auto");
+		}
+		all.addAll(this.options.properties);
 		return launch("application", "application.FeatureApplication", all);
 	}
 
 	private void startCoordinator(String system, List<String> servers) throws IOException {
 		String all = String.join(",", servers);
-		String module = system.equals("jraft") ? "plain-jraft" : "etcd-zookeeper";
-		String prefix = Map.of("jraft", "plain.Plain", "zookeeper", "other.ZooKeeper", "etcd", "other.Etcd")
-			.get(system);
-		for (String self : servers) {
-			var _ = system.equals("etcd") ? launch("harness", "server.NativeServer", etcd(self, servers))
-					: launch(module, prefix + "Server", List.of(self, all, data()));
+		if (system.equals("jraft")) {
+			for (String self : servers) {
+				var _ = launch("plain-jraft", "plain.PlainServer", List.of(self, all, data()));
+			}
+			this.caller = launch("plain-jraft", "plain.PlainClient", List.of(all));
 		}
-		this.caller = launch(module, prefix + "Client", List.of(all));
-		this.partner = system.equals("jraft") ? null : launch(module, prefix + "Client", List.of(all));
+		else {
+			for (String self : servers) {
+				var _ = launch("harness", "server.NativeServer", etcd(self, servers));
+			}
+			this.caller = launch("etcd-zookeeper", "other.EtcdClient", List.of(all));
+			this.partner = launch("etcd-zookeeper", "other.EtcdClient", List.of(all));
+		}
+	}
+
+	/**
+	 * Gives each client the address of one follower. A client that chose the leader would
+	 * save a round trip in each call, and so change all ratios by chance.
+	 */
+	private void startZooKeeper(List<String> servers) throws IOException {
+		if (this.options.tls) {
+			this.jvmOptions.addAll(ZooKeeperTls.jvmOptions(this.folder));
+		}
+		for (String self : servers) {
+			var _ = launch("etcd-zookeeper", "other.ZooKeeperServer", List.of(self, String.join(",", servers), data()));
+		}
+		List<CompletableFuture<Child>> clients = new ArrayList<>();
+		for (int i = 0; i < servers.size(); i++) {
+			CompletableFuture<Child> server = this.processes.get(i);
+			if (!leadsWhenReady(server.join())) {
+				this.followers.add(server);
+				clients.add(launch("etcd-zookeeper", "other.ZooKeeperClient", List.of(servers.get(i))));
+			}
+		}
+		this.caller = clients.get(0);
+		this.partner = clients.get(1);
+	}
+
+	private boolean leadsWhenReady(Child server) {
+		TaskCluster.await(Duration.ofMinutes(1), () -> server.ask(Message.of("status"), LIMIT).number("applied") >= 0);
+		Message status = server.ask(Message.of("status"), LIMIT);
+		if (status.number("applied") < 0) {
+			throw new IllegalStateException("A server has found no quorum within a minute; see " + this.folder);
+		}
+		return Boolean.parseBoolean(status.text("leader"));
 	}
 
 	private List<String> etcd(String self, List<String> servers) {
@@ -184,13 +245,10 @@ final class Deployment implements AutoCloseable {
 	}
 
 	private CompletableFuture<Child> launch(String module, String main, List<String> arguments) throws IOException {
-		// A compiler thread that ends would take its CPU time into the process's total.
-		List<String> command = new SystemUnderTest(module, Path.of("benchmarks", module), main, main,
-				List.of("-XX:-UseDynamicNumberOfCompilerThreads", "-XX:TieredStopAtLevel=" + (this.optimizing ? 4 : 1),
-						module.equals("plain-jraft") ? "-Xmx4g" : "-Xmx1g"))
-			.command(PACKAGE + main, arguments);
-		int classPath = command.indexOf("-cp") + 1;
-		command.set(classPath, this.library.apply(command.get(classPath)));
+		List<String> flags = new ArrayList<>(this.jvmOptions);
+		flags.add(module.equals("plain-jraft") ? "-Xmx4g" : "-Xmx1g");
+		List<String> command = new SystemUnderTest(module, Path.of("benchmarks", module), main, main, flags)
+			.command(PACKAGE + main, arguments, this.benchmarks.resolve(module));
 		Path log = this.folder.resolve(this.processes.size() + ".log");
 		CompletableFuture<Child> process = CompletableFuture.supplyAsync(() -> Child.start(command, log),
 				(task) -> new Thread(task).start());
@@ -211,16 +269,24 @@ final class Deployment implements AutoCloseable {
 	}
 
 	Usage usage() throws IOException {
-		List<Child> all = this.processes.stream().map(CompletableFuture::join).toList();
-		long allocated = all.stream()
-			.mapToLong((each) -> each.ask(Message.of("allocated"), LIMIT).number("bytes"))
+		long allocated = this.processes.stream()
+			.mapToLong((each) -> each.join().ask(Message.of("allocated"), LIMIT).number("bytes"))
 			.sum();
-		return Usage.of(
-				Stream
-					.concat(all.stream().map((each) -> ProcessHandle.of(each.pid()).orElseThrow()),
-							Stream.ofNullable(this.postmaster))
-					.toList(),
-				allocated, this.folder);
+		return Usage.of(roots(), allocated, this.folder);
+	}
+
+	/** Returns all processes that are still running. */
+	List<ProcessHandle> handles() {
+		return Usage.withDescendants(roots());
+	}
+
+	private List<ProcessHandle> roots() {
+		return Stream
+			.concat(this.processes.stream()
+				.map(CompletableFuture::join)
+				.filter(Child::isAlive)
+				.flatMap((each) -> ProcessHandle.of(each.pid()).stream()), Stream.ofNullable(this.postmaster))
+			.toList();
 	}
 
 	@Override
@@ -229,8 +295,11 @@ final class Deployment implements AutoCloseable {
 			// A process that has failed to start has already been killed.
 			process.thenAccept(Child::close).exceptionally((failure) -> null).join();
 		}
+		this.processes.clear();
 		if (this.postgres != null) {
 			this.postgres.close();
+			this.postgres = null;
+			this.postmaster = null;
 		}
 		TestCluster.removeData(this.folder.resolve("data"));
 	}

@@ -14,7 +14,7 @@ import io.submarine.cluster.benchmark.run.Row.Api;
  */
 final class FeatureTable {
 
-	private static final String LINE = "%-19s %6s %-25s %9s %9s %9s %10s %10s %8s  %-9s %7s %7s %7s  %7s %7s  %7s";
+	private static final String LINE = "%-19s %6s %-25s %9s %9s %9s %10s %10s %8s %6s %6s  %-9s %22s %7s %7s  %7s %7s  %20s";
 
 	private FeatureTable() {
 	}
@@ -22,7 +22,7 @@ final class FeatureTable {
 	static String format(List<Row> rows, List<Result> results) {
 		StringJoiner table = new StringJoiner("\n", "", "\n");
 		table.add(LINE.formatted("Row", "Size", "System", "Ops/s", "p50 ms", "p99 ms", "CPU us", "Alloc KB", "Disk KB",
-				"Peer", "x Speed", "x CPU", "x Alloc", "CPU 10x", "Mem 10x", "x Other"));
+				"JIT %", "Idle %", "Peer", "x Speed", "x CPU", "x Alloc", "CPU 10x", "Mem 10x", "x Other"));
 		for (Row row : rows) {
 			List<Result> own = results.stream().filter((result) -> result.row().equals(row.name)).toList();
 			own.stream()
@@ -34,41 +34,58 @@ final class FeatureTable {
 
 	private static String line(Row row, Result result, List<Result> all) {
 		String size = (row.sizes.size() > 1) ? Integer.toString(result.size()) : "";
-		String system = (result.other() ? "other " : "") + result.system() + result.api().suffix;
 		if (!result.isMeasured()) {
-			return "%-19s %6s %-25s %s".formatted(row.name, size, system, result.problem());
+			return "%-19s %6s %-25s %s".formatted(row.name, size, result.label(), result.problem());
 		}
 		List<Result> measured = all.stream().filter(Result::isMeasured).toList();
 		List<Result> alike = measured.stream()
 			.filter((each) -> each.isLike(result) && each.other() == result.other())
 			.toList();
+		List<Result> rivals = measured.stream().filter(result::tookTurnsWith).toList();
 		// The cold row has a fixed rate, so only its latency can differ.
-		ToDoubleFunction<Result> speed = row.cold ? (each) -> 1 / each.medianNanos() : Result::rate;
-		Optional<Result> peer = row.peersOf(result.system()).isEmpty()
+		ToDoubleFunction<Turn> speed = row.cold ? (turn) -> 1 / turn.medianNanos() : Turn::rate;
+		Optional<Result> peer = row.peersOf(result.pass()).isEmpty()
 				? alike.stream().filter((each) -> each.size() == 0 && result.size() > 0).findAny()
-				: measured.stream()
-					.filter((each) -> result.api() != Api.PEER && each.size() == result.size()
-							&& row.peersOf(result.system()).contains(each.system()))
-					.max(Comparator.comparingDouble(speed));
+				: rivals.stream()
+					.filter((each) -> result.api() != Api.PEER && row.peersOf(result.pass()).contains(each.system()))
+					.max(Comparator.comparingDouble((each) -> median(each, speed)));
 		Optional<Result> tenth = alike.stream()
 			.filter((each) -> each.size() > 0 && 10 * each.size() == result.size())
 			.findAny();
-		Optional<Result> other = measured.stream()
-			.filter((each) -> each.isLike(result) && each.size() == result.size() && each.other() && !result.other())
+		Optional<Result> other = rivals.stream()
+			.filter((each) -> each.isLike(result) && each.other() && !result.other())
 			.findAny();
-		return LINE.formatted(row.name, size, system, number(result.rate()), number(result.medianNanos() / 1e6),
-				number(result.tailNanos() / 1e6), number(result.cpuNanos() / 1e3), number(result.allocated() / 1e3),
-				number(result.written() / 1e3),
+		ToDoubleFunction<Result> cpu = (each) -> each.perCall((turn) -> turn.used().cpuNanos());
+		ToDoubleFunction<Result> allocated = (each) -> each.perCall((turn) -> turn.used().allocated());
+		return LINE.formatted(row.name, size, result.label(), number(result.perSecond(Turn::calls)),
+				number(median(result, Turn::medianNanos) / 1e6), number(median(result, Turn::tailNanos) / 1e6),
+				number(cpu.applyAsDouble(result) / 1e3), number(allocated.applyAsDouble(result) / 1e3),
+				number(result.perCall((turn) -> turn.used().written()) / 1e3),
+				percentOfCore(result, (turn) -> turn.used().compilerNanos()), percentOfCore(result, Turn::idleNanos),
 				peer.map((each) -> each.isLike(result) ? "size 0" : each.system()).orElse(""),
-				ratio(result, peer, speed), ratio(result, peer, Result::cpuNanos),
-				ratio(result, peer, Result::allocated), ratio(result, tenth, Result::cpuNanos),
-				ratio(result, tenth, Result::allocated), ratio(result, other, speed));
+				speedRatio(result, peer, speed), ratio(result, peer, cpu), ratio(result, peer, allocated),
+				ratio(result, tenth, cpu), ratio(result, tenth, allocated), speedRatio(result, other, speed));
+	}
+
+	/** Two sizes do not take turns, so their ratio has no spread. */
+	private static String speedRatio(Result result, Optional<Result> base, ToDoubleFunction<Turn> speed) {
+		return base.filter(result::tookTurnsWith)
+			.map((each) -> Ratio.of(result.rounds(speed), each.rounds(speed)).format())
+			.orElseGet(() -> ratio(result, base, (each) -> median(each, speed)));
 	}
 
 	private static String ratio(Result result, Optional<Result> base, ToDoubleFunction<Result> figure) {
 		return base.filter((each) -> figure.applyAsDouble(each) > 0)
 			.map((each) -> number(figure.applyAsDouble(result) / figure.applyAsDouble(each)))
 			.orElse("");
+	}
+
+	private static double median(Result result, ToDoubleFunction<Turn> figure) {
+		return Numbers.median(result.rounds(figure));
+	}
+
+	private static long percentOfCore(Result result, ToDoubleFunction<Turn> nanos) {
+		return Math.round(result.perSecond(nanos) / 1e7);
 	}
 
 	private static String number(double value) {

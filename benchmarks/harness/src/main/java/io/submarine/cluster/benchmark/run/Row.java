@@ -35,6 +35,8 @@ final class Row {
 
 	boolean cold;
 
+	boolean runsByItself;
+
 	Row(String name) {
 		this.name = name;
 		this.workload = name;
@@ -98,6 +100,18 @@ final class Row {
 	Row cold() {
 		this.cold = true;
 		return this;
+	}
+
+	/** Marks a workload that also runs between its turns, unless its trial is ended. */
+	Row runsByItself() {
+		this.runsByItself = true;
+		return this;
+	}
+
+	/** Leaves only the first size and the blocking API. */
+	Row plain() {
+		this.sizes = List.of(this.sizes.getFirst());
+		return via(Api.BLOCKING);
 	}
 
 	List<String> peersOf(String system) {

@@ -34,7 +34,7 @@ final class Rows {
 				allInterfaces("contended lock").callers(4).partner(Partner.CONTENDS),
 				new Row("task").value(Input.ORDER, LINES).via(Api.ANNOTATION).peers("sql"),
 				new Row("task x16").runs("task").callers(16).via(Api.ANNOTATION).peers("sql"),
-				new Row("job").via(Api.BLOCKING, Api.ANNOTATION).peers("sql"), session("session read"),
+				new Row("job").via(Api.BLOCKING, Api.ANNOTATION).peers("sql").runsByItself(), session("session read"),
 				session("session change"), web("cache eviction").via(Api.ANNOTATION).partner(Partner.LISTENS),
 				web("topic").value(Input.ORDER, LINES).partner(Partner.LISTENS),
 				web("topic x64").runs("topic").callers(64).partner(Partner.LISTENS),
@@ -45,6 +45,14 @@ final class Rows {
 				// election never ends.
 				new Row("scrape").counts(100, 1_000).peers("local"), new Row("console").counts(0, 100, 1_000),
 				beside("jobs"), coordinated("election"));
+	}
+
+	/** Returns the rows that show the speed of the path that all calls share. */
+	static List<Row> mainRows() {
+		return all().stream()
+			.filter((row) -> row.name.matches("(put|get) x(1|64)|update|watch|lock"))
+			.map(Row::plain)
+			.toList();
 	}
 
 	private static Row serialized(String name, Input input, int size) {

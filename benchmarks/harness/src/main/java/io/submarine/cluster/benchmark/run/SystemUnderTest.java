@@ -34,16 +34,36 @@ record SystemUnderTest(String name, Path module, String serverMain, String clien
 					"io.submarine.cluster.benchmark.other.ZooKeeperServer",
 					"io.submarine.cluster.benchmark.other.ZooKeeperClient", List.of());
 			case "product" -> product(benchmarks, name);
-			default -> otherCheckout(Path.of(name).toAbsolutePath().normalize());
+			default -> otherCheckout(checkout(name, "product"));
 		};
 	}
 
-	private static SystemUnderTest otherCheckout(Path folder) {
-		if (!Files.exists(folder.resolve("benchmarks/product/target/class-path.txt"))) {
-			throw new IllegalArgumentException(
-					"%s is neither a system nor a checkout in which 'mvn -Pbenchmarks compile' has run; see benchmarks/README.md"
-						.formatted(folder));
+	/**
+	 * Returns the folder of another checkout.
+	 * @throws IllegalArgumentException unless the given module has been built there, with
+	 * the library of that checkout
+	 */
+	static Path checkout(String name, String module) {
+		Path folder = Path.of(name).toAbsolutePath().normalize();
+		String problem = "%s is not a checkout in which 'mvn -Pbenchmarks compile' has run.".formatted(folder);
+		try {
+			// The class path of a copied checkout still names the original's library.
+			if (!dependencies(folder.resolve("benchmarks").resolve(module))
+				.contains(folder.toRealPath().resolve("submarine-cluster-core").toString())) {
+				throw new IllegalArgumentException(problem);
+			}
+			return folder;
 		}
+		catch (IOException ex) {
+			throw new IllegalArgumentException(problem, ex);
+		}
+	}
+
+	private static String dependencies(Path module) throws IOException {
+		return Files.readString(module.resolve("target/class-path.txt")).strip();
+	}
+
+	private static SystemUnderTest otherCheckout(Path folder) {
 		return product(folder.resolve("benchmarks"), folder.getFileName().toString());
 	}
 
@@ -60,8 +80,20 @@ record SystemUnderTest(String name, Path module, String serverMain, String clien
 				base + "MemberObserver", List.of());
 	}
 
+	boolean isProduct() {
+		return this.module.endsWith("product");
+	}
+
 	List<String> command(String main, List<String> arguments) throws IOException {
-		String dependencies = Files.readString(this.module.resolve("target/class-path.txt")).strip();
+		return command(main, arguments, this.module);
+	}
+
+	/**
+	 * Returns a command that runs this module's classes.
+	 * @param libraries the module whose dependencies they get
+	 */
+	List<String> command(String main, List<String> arguments, Path libraries) throws IOException {
+		String dependencies = dependencies(libraries);
 		// This harness comes first, so that another checkout is measured by the same
 		// code.
 		Path harness = Path.of(URI.create(getClass().getProtectionDomain().getCodeSource().getLocation().toString()));

@@ -58,7 +58,7 @@ public final class Tasks {
 		Files.createDirectories(benchmark.folder);
 		try (PostgresServer postgres = PostgresServer.start(true)) {
 			for (int round = 0; round < benchmark.sizes.getOrDefault("--rounds", 3); round++) {
-				for (String system : (round % 2 == 0) ? benchmark.systems : benchmark.systems.reversed()) {
+				for (String system : Rounds.order(benchmark.systems, round)) {
 					benchmark.measure(system, postgres.createDatabase(),
 							benchmark.folder.resolve("round-" + (round + 1)));
 				}

@@ -92,6 +92,21 @@ final class TestCluster implements AutoCloseable {
 		this.servers.set(leader, startServer(leader));
 	}
 
+	/** Kills a server, and starts it again without its data. */
+	void replaceDisk(int server) throws IOException {
+		this.servers.get(server).close();
+		removeData(data(server));
+		this.servers.set(server, startServer(server));
+	}
+
+	Path data(int server) {
+		return this.folder.resolve("server-" + server);
+	}
+
+	long applied(int server) {
+		return status(server).number("applied");
+	}
+
 	String allAddresses() {
 		return String.join(",", this.addresses);
 	}
@@ -117,12 +132,11 @@ final class TestCluster implements AutoCloseable {
 	private Child startServer(int number) throws IOException {
 		return Child.start(
 				this.system.command(this.system.serverMain(),
-						List.of(this.addresses.get(number), String.join(",", this.addresses),
-								this.folder.resolve("server-" + number).toString())),
+						List.of(this.addresses.get(number), String.join(",", this.addresses), data(number).toString())),
 				this.folder.resolve("server-" + number + ".log"));
 	}
 
-	private int leader() {
+	int leader() {
 		for (long end = System.nanoTime() + LIMIT.toNanos(); System.nanoTime() < end; pause()) {
 			for (int i = 0; i < SERVERS; i++) {
 				if (Boolean.parseBoolean(status(i).text("leader"))) {
@@ -135,10 +149,10 @@ final class TestCluster implements AutoCloseable {
 
 	private void awaitCaughtUp() {
 		for (long end = System.nanoTime() + LIMIT.toNanos(); System.nanoTime() < end; pause()) {
-			long applied = status(leader()).number("applied");
+			long applied = applied(leader());
 			boolean behind = false;
 			for (int i = 0; i < SERVERS; i++) {
-				behind |= status(i).number("applied") < applied;
+				behind |= applied(i) < applied;
 			}
 			if (!behind) {
 				return;
@@ -171,7 +185,7 @@ final class TestCluster implements AutoCloseable {
 		}
 		this.servers.forEach(Child::close);
 		for (int i = 0; i < SERVERS; i++) {
-			removeData(this.folder.resolve("server-" + i));
+			removeData(data(i));
 		}
 	}
 

@@ -1,7 +1,6 @@
 package io.submarine.cluster.benchmark.run;
 
 import java.util.ArrayList;
-import java.util.Arrays;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
@@ -10,7 +9,6 @@ import java.util.function.BiConsumer;
 import java.util.function.Function;
 import java.util.function.ToDoubleFunction;
 import java.util.function.ToLongFunction;
-import java.util.stream.IntStream;
 
 import io.submarine.cluster.benchmark.client.LatencyHistogram;
 import io.submarine.cluster.benchmark.run.TransactionSystem.Costs;
@@ -70,17 +68,11 @@ final class TransactionTable {
 		return decimal(0, Numbers.median(rounds(system, figure)));
 	}
 
-	/** Divides the figures of the same round, so that the machine's drift cancels out. */
 	private String ratio(String system, ToDoubleFunction<TransactionRound> figure) {
 		if (system.equals(TransactionSystem.PEER) || !this.systems.containsKey(TransactionSystem.PEER)) {
 			return "";
 		}
-		double[] own = rounds(system, figure);
-		double[] peer = rounds(TransactionSystem.PEER, figure);
-		double[] ratios = IntStream.range(0, own.length).mapToDouble((i) -> own[i] / peer[i]).toArray();
-		Arrays.sort(ratios);
-		return String.format(Locale.ROOT, "%.2f (%.2f to %.2f)", Numbers.median(ratios), ratios[0],
-				ratios[ratios.length - 1]);
+		return Ratio.of(rounds(system, figure), rounds(TransactionSystem.PEER, figure)).format();
 	}
 
 	private String percentiles(String system, BiConsumer<TransactionRound, LatencyHistogram> times) {

@@ -113,8 +113,7 @@ public final class Transactions implements AutoCloseable {
 		}
 		TransactionTable table = new TransactionTable();
 		for (int round = 0; round < this.rounds; round++) {
-			// Reversing the order prevents a steady drift from favoring one system.
-			for (TransactionSystem system : (round % 2 == 0) ? this.systems : this.systems.reversed()) {
+			for (TransactionSystem system : Rounds.order(this.systems, round)) {
 				table.add(system.name(), measure(system, "round " + (round + 1), count, this.length, round));
 			}
 		}

@@ -12,31 +12,40 @@ import java.util.stream.Stream;
  * The resources that processes have used so far, according to Linux and the JVMs.
  *
  * @param cpuNanos the CPU time, without the JIT compilers
+ * @param compilerNanos the CPU time of the JIT compilers
  * @param allocated the bytes that the JVMs have allocated
  * @param written the bytes that the machine has sent to the disk, or NaN if unknown
  */
-record Usage(long cpuNanos, long allocated, double written) {
+record Usage(long cpuNanos, long compilerNanos, long allocated, double written) {
 
 	private static final long TICK_NANOS = 10_000_000;
 
 	/** Adds up the given processes and their descendants. */
 	static Usage of(List<ProcessHandle> roots, long allocated, Path data) throws IOException {
-		long ticks = 0;
-		for (ProcessHandle root : roots) {
-			for (ProcessHandle process : Stream.concat(Stream.of(root), root.descendants()).toList()) {
-				Path folder = Path.of("/proc/" + process.pid());
-				// The last two fields cover ended children, such as PostgreSQL's
-				// backends.
-				ticks += ticks(read(folder.resolve("stat")), 4) - compilerTicks(folder);
-			}
-		}
-		return new Usage(ticks * TICK_NANOS, allocated, written(data));
+		List<ProcessHandle> processes = withDescendants(roots);
+		long compilers = TICK_NANOS * processes.stream().map(Usage::folder).mapToLong(Usage::compilerTicks).sum();
+		return new Usage(totalCpuNanos(processes) - compilers, compilers, allocated, written(data));
+	}
+
+	static List<ProcessHandle> withDescendants(List<ProcessHandle> roots) {
+		return roots.stream().flatMap((root) -> Stream.concat(Stream.of(root), root.descendants())).toList();
+	}
+
+	/** Returns the CPU time of exactly these processes, including the JIT compilers. */
+	static long totalCpuNanos(List<ProcessHandle> processes) {
+		// The last two fields cover ended children, such as PostgreSQL's backends.
+		return TICK_NANOS
+				* processes.stream().mapToLong((process) -> ticks(read(folder(process).resolve("stat")), 4)).sum();
+	}
+
+	private static Path folder(ProcessHandle process) {
+		return Path.of("/proc/" + process.pid());
 	}
 
 	Usage minus(Usage earlier) {
 		// Rounding to ticks can make a very small difference negative.
-		return new Usage(Math.max(this.cpuNanos - earlier.cpuNanos, 0), this.allocated - earlier.allocated,
-				this.written - earlier.written);
+		return new Usage(Math.max(this.cpuNanos - earlier.cpuNanos, 0), this.compilerNanos - earlier.compilerNanos,
+				this.allocated - earlier.allocated, this.written - earlier.written);
 	}
 
 	/**
