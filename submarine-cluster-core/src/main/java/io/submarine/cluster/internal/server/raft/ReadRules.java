@@ -2,6 +2,8 @@ package io.submarine.cluster.internal.server.raft;
 
 import com.alipay.sofa.jraft.conf.ConfigurationEntry;
 import com.alipay.sofa.jraft.entity.PeerId;
+import io.submarine.cluster.internal.protocol.LeaderClaim;
+import io.submarine.cluster.internal.protocol.LeaderClaims;
 
 /**
  * Decides when a leader may confirm linearizable reads and lease renewals with the
@@ -40,6 +42,32 @@ final class ReadRules {
 	 */
 	static boolean leadsAlone(PeerId leader, ConfigurationEntry newest, long commitIndex) {
 		return newest.getConf().size() == 1 && newest.isStable() && canConfirmReads(leader, newest, commitIndex);
+	}
+
+	/**
+	 * Returns whether the leader and any one of its followers are a quorum that can
+	 * confirm a read, as {@link LeaderClaims#isConfirmed} describes. Every leader starts
+	 * its term with a configuration entry, so a leader that has committed its newest
+	 * configuration also knows the commits of earlier terms.
+	 */
+	static boolean needsOneFollower(PeerId leader, ConfigurationEntry newest, long commitIndex) {
+		return newest.isStable() && newest.getConf().size() == 3 && newest.getConf().contains(leader)
+				&& commitIndex >= newest.getId().getIndex();
+	}
+
+	/**
+	 * Creates the claim of a leader that {@linkplain #needsOneFollower needs one
+	 * follower}. It names the followers with their server IDs, because a server that has
+	 * lost its disk has forgotten its votes.
+	 */
+	static LeaderClaim claim(PeerId leader, long term, ConfigurationEntry newest, long commitIndex) {
+		LeaderClaim.Builder claim = LeaderClaim.newBuilder().setTerm(term).setCommitIndex(commitIndex);
+		for (PeerId voter : newest.getConf()) {
+			if (!voter.equals(leader)) {
+				claim.addFollowers(voter.toString());
+			}
+		}
+		return claim.build();
 	}
 
 }

@@ -1,12 +1,15 @@
 package io.submarine.cluster.internal.server.raft;
 
 import com.alipay.sofa.jraft.conf.Configuration;
+import io.submarine.cluster.internal.protocol.FollowerTerm;
+import io.submarine.cluster.internal.protocol.LeaderClaim;
+import io.submarine.cluster.internal.protocol.LeaderClaims;
 import io.submarine.cluster.internal.server.raft.VoteRules.Leader;
 import io.submarine.cluster.internal.server.storage.StartupConfiguration;
 
 /**
  * The decisions that {@link RaftModel} leaves to the library. Each method calls the real
- * rule, except for the last two, which state assumptions of the rules. A test weakens a
+ * rule, except for the last three, which state assumptions of the rules. A test weakens a
  * rule by overriding its method.
  */
 class ModelRules {
@@ -28,6 +31,19 @@ class ModelRules {
 		return ReadRules.leadsAlone(ModelLog.id(leader), log.summary.newest(), commitIndex);
 	}
 
+	boolean needsOneFollower(int leader, ModelLog log, int commitIndex) {
+		return ReadRules.needsOneFollower(ModelLog.id(leader), log.summary.newest(), commitIndex);
+	}
+
+	LeaderClaim claim(int leader, int term, ModelLog log, int commitIndex) {
+		return ReadRules.claim(ModelLog.id(leader), term, log.summary.newest(), commitIndex);
+	}
+
+	boolean isConfirmed(LeaderClaim claim, int server, int term) {
+		return LeaderClaims.isConfirmed(claim,
+				FollowerTerm.newBuilder().setFollower(ModelLog.id(server).toString()).setTerm(term).build());
+	}
+
 	boolean needsNewTermAfterQuorumLoss(ModelLog log) {
 		return ElectionRules.needsNewTerm(log.summary.newest(), false);
 	}
@@ -35,6 +51,14 @@ class ModelRules {
 	/** Returns the configuration that JRaft sees when a server starts with the log. */
 	Configuration configurationAtStartup(ModelLog log) {
 		return new StartupConfiguration(log.summary.newest().getConf(), null);
+	}
+
+	/**
+	 * A server states its term after the read has begun, so it states at least the term
+	 * that it had at that time.
+	 */
+	int lowestStatedTerm(int termAtStartOfRead) {
+		return termAtStartOfRead;
 	}
 
 	/** JRaft's new leader appends its newest configuration again, even a joint one. */

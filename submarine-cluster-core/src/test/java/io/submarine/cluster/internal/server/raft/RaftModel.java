@@ -3,7 +3,9 @@ package io.submarine.cluster.internal.server.raft;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.IntPredicate;
+import java.util.stream.IntStream;
 
+import io.submarine.cluster.internal.protocol.LeaderClaim;
 import io.submarine.cluster.internal.server.raft.VoteRules.Leader;
 
 /**
@@ -19,6 +21,10 @@ import io.submarine.cluster.internal.server.raft.VoteRules.Leader;
  * no clocks or threads, and servers do not send snapshots. It leaves out failed
  * elections, which only raise terms, and assumes that a candidate learns the terms of the
  * voters.
+ * <p>
+ * A read is not a step, because every state is checked for a read that begins in it. If
+ * one follower confirms the read, any number of steps can lie between the follower's
+ * response and the leader's response, in either order.
  */
 final class RaftModel {
 
@@ -113,7 +119,7 @@ final class RaftModel {
 		ModelLog log = leader.log();
 		// JRaft stops the election timer of a leader that is the only old voter.
 		boolean stuck = log.oldVoters == (1 << id) && !this.rules.needsNewTermAfterQuorumLoss(log);
-		steps.add(id, "loses its quorum", state.with(id, new Server(leader.term(), true, log, false, 0, 0, stuck)));
+		steps.add(id, "loses its quorum", state.with(id, new Server(leader.term(), true, log, false, 0, 0, stuck, 0)));
 		for (int kept = leader.durable(); kept <= log.length; kept++) {
 			steps.add(id, "crashes", state.with(id, Server.follower(leader.term(), true, log.prefix(kept))));
 		}
@@ -151,8 +157,7 @@ final class RaftModel {
 			if (prefix.term == leader.term() && prefix.isQuorum(stored)) {
 				boolean needsOwnDisk = !prefix.isQuorum(stored & ~(1 << id));
 				int durable = needsOwnDisk ? Math.max(index, leader.durable()) : leader.durable();
-				steps.add(id, "commits", state.with(id, Server.leader(leader.term(), leader.log(), durable, index))
-					.withCommitted(prefix));
+				steps.add(id, "commits", state.with(id, leader.withCommit(durable, index)).withCommitted(prefix));
 			}
 		}
 	}
@@ -174,7 +179,7 @@ final class RaftModel {
 		}
 		else if (log.hasVoter(id) && history.changes() < this.bounds.changes()) {
 			for (int voters = 1; voters <= this.everyone; voters++) {
-				if (voters != log.voters) {
+				if (voters != log.voters && this.bounds.allowsChangeTo(voters)) {
 					steps.add(id, "starts a membership change",
 							state.with(id, leader.with(log.withConfiguration(leader.term(), voters, log.voters)))
 								.with(history.withProposals(1, 0)));
@@ -194,6 +199,8 @@ final class RaftModel {
 			case LINEARIZABLE_READS -> select((id) -> state.server(id).leads()
 					&& state.server(id).commitIndex() < state.history().committed().length
 					&& confirmsReads(state, id)) == 0;
+			case LINEARIZABLE_SHORT_READS ->
+				select((id) -> state.server(id).leads() && oneFollowerConfirmsStaleRead(state, id)) == 0;
 			case ELECTABILITY -> select((id) -> state.server(id).leads()) != 0 || everyQuorumCanElect(state);
 			case LEADER_STABILITY -> select((id) -> state.server(id).leads() && canBeDisrupted(state, id)) == 0;
 		};
@@ -222,6 +229,25 @@ final class RaftModel {
 		int followers = log.voters & select((other) -> other != id && state.server(other).term() <= leader.term());
 		return voters == 1 || (log.prefix(leader.commitIndex()).term == leader.term()
 				&& 2 * (Integer.bitCount(followers) + 1) > voters);
+	}
+
+	/**
+	 * Returns whether any server can confirm a claim that the leader makes now, although
+	 * the claim lacks a write that was committed before the read began.
+	 */
+	private boolean oneFollowerConfirmsStaleRead(State state, int id) {
+		Server leader = state.server(id);
+		if (leader.commitIndex() >= state.history().committed().length
+				|| !this.rules.needsOneFollower(id, leader.log(), leader.commitIndex())) {
+			return false;
+		}
+		LeaderClaim claim = this.rules.claim(id, leader.term(), leader.log(), leader.commitIndex());
+		return select((other) -> {
+			int termAtStart = ModelLog.contains(leader.unaware(), other)
+					? Math.min(leader.term(), state.server(other).term()) : state.server(other).term();
+			return IntStream.rangeClosed(this.rules.lowestStatedTerm(termAtStart), this.bounds.terms())
+				.anyMatch((term) -> this.rules.isConfirmed(claim, other, term));
+		}) != 0;
 	}
 
 	/**
@@ -320,6 +346,12 @@ final class RaftModel {
 		/** A leader that can confirm a read knows of all committed entries. */
 		LINEARIZABLE_READS,
 
+		/**
+		 * A claim that one follower confirms covers all entries that were committed
+		 * before the read began.
+		 */
+		LINEARIZABLE_SHORT_READS,
+
 		/** If there is no leader, every running quorum can elect one. */
 		ELECTABILITY,
 
@@ -336,28 +368,49 @@ final class RaftModel {
 	 * @param terms the last term
 	 * @param changes the number of membership changes that may be started
 	 * @param writes the number of writes, in addition to the first entry of each term
+	 * @param newVoters the number of voters after a change, or 0 for any number
 	 */
-	record Bounds(int servers, int voters, int terms, int changes, int writes) {
+	record Bounds(int servers, int voters, int terms, int changes, int writes, int newVoters) {
+
+		Bounds(int servers, int voters, int terms, int changes, int writes) {
+			this(servers, voters, terms, changes, writes, 0);
+		}
+
+		boolean allowsChangeTo(int voters) {
+			return this.newVoters == 0 || Integer.bitCount(voters) == this.newVoters;
+		}
+
 	}
 
 	/**
 	 * The state of one server.
 	 *
 	 * @param durable for a leader, how many entries are certainly on its disk
+	 * @param unaware for a leader that lacks a committed entry, the servers that had not
+	 * reached a later term when that entry was committed. A read may have begun then, and
+	 * they may have stated their terms for it
 	 */
 	record Server(int term, boolean voted, ModelLog log, boolean leads, int durable, int commitIndex,
-			boolean electionTimerStopped) {
+			boolean electionTimerStopped, int unaware) {
 
 		static Server follower(int term, boolean voted, ModelLog log) {
-			return new Server(term, voted, log, false, 0, 0, false);
+			return new Server(term, voted, log, false, 0, 0, false, 0);
 		}
 
 		static Server leader(int term, ModelLog log, int durable, int commitIndex) {
-			return new Server(term, true, log, true, durable, commitIndex, false);
+			return new Server(term, true, log, true, durable, commitIndex, false, 0);
 		}
 
 		Server with(ModelLog longer) {
-			return leader(this.term, longer, this.durable, this.commitIndex);
+			return new Server(this.term, true, longer, true, this.durable, this.commitIndex, false, this.unaware);
+		}
+
+		Server withCommit(int durable, int commitIndex) {
+			return new Server(this.term, true, this.log, true, durable, commitIndex, false, this.unaware);
+		}
+
+		Server withUnaware(int servers) {
+			return new Server(this.term, true, this.log, true, this.durable, this.commitIndex, false, servers);
 		}
 
 		boolean canVoteIn(int electionTerm) {
@@ -418,7 +471,18 @@ final class RaftModel {
 		}
 
 		State withCommitted(ModelLog log) {
-			return with(this.history.withCommitted(log));
+			State next = with(this.history.withCommitted(log));
+			for (int id = 0; id < this.servers.size(); id++) {
+				Server server = server(id);
+				if (server.leads() && server.unaware() == 0 && !next.hasAllCommits(id)) {
+					next = next.with(id, server.withUnaware(serversUpTo(server.term())));
+				}
+			}
+			return next;
+		}
+
+		private int serversUpTo(int term) {
+			return IntStream.range(0, this.servers.size()).map((id) -> (server(id).term() <= term) ? 1 << id : 0).sum();
 		}
 
 	}

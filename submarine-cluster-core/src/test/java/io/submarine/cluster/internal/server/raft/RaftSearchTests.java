@@ -10,6 +10,7 @@ import java.util.Queue;
 import java.util.stream.Stream;
 
 import com.alipay.sofa.jraft.conf.Configuration;
+import io.submarine.cluster.internal.protocol.LeaderClaim;
 import io.submarine.cluster.internal.server.raft.RaftModel.Bounds;
 import io.submarine.cluster.internal.server.raft.RaftModel.Property;
 import io.submarine.cluster.internal.server.raft.RaftModel.State;
@@ -44,13 +45,17 @@ class RaftSearchTests {
 
 	private static final Bounds FOUR_SERVERS = new Bounds(4, 3, 2, 1, 0);
 
+	private static final Bounds FOUR_TO_THREE = new Bounds(4, 4, 2, 1, 0, 3);
+
+	private static final Bounds FIVE_VOTERS = new Bounds(5, 5, 2, 0, 0);
+
 	/** These models have almost six million states in total. */
 	private static final List<Bounds> NIGHTLY = List.of(new Bounds(3, 2, 3, 1, 1), new Bounds(3, 3, 3, 1, 1),
 			new Bounds(3, 3, 3, 2, 0), new Bounds(3, 1, 3, 1, 2), new Bounds(4, 3, 3, 1, 0), new Bounds(4, 4, 2, 1, 0));
 
 	static Stream<Bounds> rulesKeepAllPropertiesInEveryState() {
 		Stream<Bounds> regular = Stream.of(ONE_VOTER, TWO_VOTERS, TWO_SERVERS, THREE_VOTERS, TWO_CHANGES, THREE_TERMS,
-				FOUR_SERVERS);
+				FOUR_SERVERS, FOUR_TO_THREE, FIVE_VOTERS);
 		return Boolean.getBoolean("search.long") ? Stream.concat(regular, NIGHTLY.stream()) : regular;
 	}
 
@@ -64,7 +69,8 @@ class RaftSearchTests {
 	 * Uses the bounds of the test above, so that test would detect each of these faults.
 	 */
 	@ParameterizedTest
-	@MethodSource({ "weakenedVotes", "weakenedPreVotes", "weakenedReads", "otherWeakenedRules" })
+	@MethodSource({ "weakenedVotes", "weakenedPreVotes", "weakenedReads", "weakenedClaims", "weakenedConfirmations",
+			"otherWeakenedRules" })
 	void weakenedRuleViolatesAProperty(Bounds bounds, Property property, ModelRules rules) {
 		Optional<String> violation = search(bounds, rules, List.of(property));
 		assertThat(violation).isPresent();
@@ -147,6 +153,65 @@ class RaftSearchTests {
 			@Override
 			boolean canConfirmReads(int leader, ModelLog log, int commitIndex) {
 				return super.canConfirmReads(leader, log, commitIndex) || condition.test(leader, log, commitIndex);
+			}
+		};
+	}
+
+	/** Two of four voters also prevent an election, so the first case needs five. */
+	static Stream<Arguments> weakenedClaims() {
+		Property property = Property.LINEARIZABLE_SHORT_READS;
+		return Stream.of(
+				argumentSet("one follower suffices among five voters", FIVE_VOTERS, property,
+						oneFollowerAlsoIf((leader, log, commitIndex) -> commitIndex >= log.configuration.length)),
+				argumentSet("one follower suffices before the leader's first commit", THREE_VOTERS, property,
+						oneFollowerAlsoIf((leader, log, commitIndex) -> log.voters == ModelLog.setOf("abc")
+								&& log.oldVoters == 0)),
+				argumentSet("one follower suffices while a voter is being replaced", FOUR_SERVERS, property,
+						oneFollowerAlsoIf((leader, log, commitIndex) -> Integer.bitCount(log.voters) == 3
+								&& ModelLog.contains(log.voters, leader) && commitIndex > 0)),
+				argumentSet("one follower suffices for a removed leader", FOUR_TO_THREE, property,
+						oneFollowerAlsoIf((leader, log, commitIndex) -> Integer.bitCount(log.voters) == 3
+								&& log.oldVoters == 0 && commitIndex >= log.configuration.length)));
+	}
+
+	private static ModelRules oneFollowerAlsoIf(ReadCondition condition) {
+		return new ModelRules() {
+			@Override
+			boolean needsOneFollower(int leader, ModelLog log, int commitIndex) {
+				return super.needsOneFollower(leader, log, commitIndex) || condition.test(leader, log, commitIndex);
+			}
+		};
+	}
+
+	static Stream<Arguments> weakenedConfirmations() {
+		ModelRules ignoresTheTerm = new ModelRules() {
+			@Override
+			boolean isConfirmed(LeaderClaim claim, int server, int term) {
+				return super.isConfirmed(claim, server, Math.min(term, (int) claim.getTerm()));
+			}
+		};
+		ModelRules reusesAResponse = new ModelRules() {
+			@Override
+			int lowestStatedTerm(int termAtStartOfRead) {
+				return termAtStartOfRead - 1;
+			}
+		};
+		Property property = Property.LINEARIZABLE_SHORT_READS;
+		return Stream.of(argumentSet("a follower in a later term confirms", THREE_VOTERS, property, ignoresTheTerm),
+				argumentSet("a term from before the read confirms", THREE_VOTERS, property, reusesAResponse),
+				argumentSet("the leader confirms its own claim", THREE_VOTERS, property, alsoConfirmedBy('a')),
+				argumentSet("a server that is not yet a voter confirms", FOUR_SERVERS, property, alsoConfirmedBy('d')),
+				argumentSet("a server that is no longer a voter confirms", FOUR_TO_THREE, property,
+						alsoConfirmedBy('d')));
+	}
+
+	private static ModelRules alsoConfirmedBy(char server) {
+		return new ModelRules() {
+			@Override
+			LeaderClaim claim(int leader, int term, ModelLog log, int commitIndex) {
+				return super.claim(leader, term, log, commitIndex).toBuilder()
+					.addFollowers(ModelLog.id(server).toString())
+					.build();
 			}
 		};
 	}
