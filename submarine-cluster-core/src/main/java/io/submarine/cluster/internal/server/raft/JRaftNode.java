@@ -17,6 +17,7 @@ import com.alipay.sofa.jraft.conf.Configuration;
 import com.alipay.sofa.jraft.conf.ConfigurationEntry;
 import com.alipay.sofa.jraft.core.NodeImpl;
 import com.alipay.sofa.jraft.core.State;
+import com.alipay.sofa.jraft.entity.EnumOutter.ReadOnlyType;
 import com.alipay.sofa.jraft.entity.LogId;
 import com.alipay.sofa.jraft.entity.PeerId;
 import com.alipay.sofa.jraft.error.RaftError;
@@ -36,8 +37,11 @@ import com.alipay.sofa.jraft.util.timer.Timer;
 import com.google.protobuf.Message;
 import org.jspecify.annotations.Nullable;
 
+import io.submarine.cluster.internal.protocol.FollowerTerm;
+import io.submarine.cluster.internal.protocol.LeaderClaim;
 import io.submarine.cluster.internal.server.raft.AppendRules.Admission;
 import io.submarine.cluster.internal.server.raft.VoteRules.Leader;
+import io.submarine.cluster.internal.server.read.ReadIndexSource;
 import io.submarine.cluster.internal.server.storage.DiskMonitor;
 import io.submarine.cluster.internal.server.storage.RaftStorageFactory;
 import io.submarine.cluster.internal.server.voters.Voters;
@@ -70,6 +74,8 @@ final class JRaftNode extends NodeImpl {
 	private final Consumer<Throwable> errors;
 
 	private final TimeoutExtension extension;
+
+	final ShortReads shortReads;
 
 	final AtomicLong snapshotPartsSent = new AtomicLong();
 
@@ -120,8 +126,9 @@ final class JRaftNode extends NodeImpl {
 	private volatile @Nullable StepDownTimer stepDownTimer;
 
 	JRaftNode(String group, PeerId self, DiskMonitor disk, TimeoutExtension extension, LongSupplier committed,
-			Consumer<Throwable> errors) {
+			FollowerPoll followers, Consumer<Throwable> errors) {
 		super(group, self);
+		this.shortReads = new ShortReads(this, followers);
 		this.errors = errors;
 		this.disk = disk;
 		this.extension = extension;
@@ -455,10 +462,57 @@ final class JRaftNode extends NodeImpl {
 				done.run(new Status(RaftError.EAGAIN,
 						"the leader cannot confirm reads while a membership change is in progress"));
 			}
-			else {
+			else if (!isLeader(false) || !this.shortReads.tryRespond(request, done)) {
 				super.handleReadIndexRequest(request, done);
 			}
 		});
+	}
+
+	/**
+	 * Returns the current term, or {@code null} if this node is not a follower. The
+	 * caller must hold the node's lock.
+	 */
+	@Nullable FollowerTerm followerTerm() {
+		RaftStorageFactory present = storage();
+		return (present != null && getNodeState() == State.STATE_FOLLOWER)
+				? FollowerTerm.newBuilder().setFollower(getServerId().toString()).setTerm(present.term()).build()
+				: null;
+	}
+
+	/**
+	 * Returns the claim of a leader that one follower can confirm, and otherwise
+	 * {@code null}. The caller must hold the node's lock.
+	 */
+	@Nullable LeaderClaim claim() {
+		RaftStorageFactory present = storage();
+		if (present == null || !isLeader(false)) {
+			return null;
+		}
+		ConfigurationEntry newest = present.lastConfiguration();
+		long committed = getLastCommittedIndex();
+		if (!ReadRules.needsOneFollower(getServerId(), newest, committed)) {
+			return null;
+		}
+		long index = (committed == getLastLogIndex()) ? committed : exactCommitIndex();
+		return (index >= committed) ? ReadRules.claim(getServerId(), present.term(), newest, index) : null;
+	}
+
+	/**
+	 * Returns the commit index that this leader sends to its followers, or -1 if the
+	 * leader is about to step down. {@link #getLastCommittedIndex} advances only with the
+	 * state machine's thread, so a follower may already have shown a later write.
+	 * <p>
+	 * JRaft reveals the index only in response to a read, and responds immediately to a
+	 * read that relies on the leader lease. The caller must get the index confirmed.
+	 */
+	private long exactCommitIndex() {
+		AtomicLong index = new AtomicLong(ReadIndexSource.FAILED);
+		super.handleReadIndexRequest(ReadIndexRequest.newBuilder()
+			.setGroupId(getGroupId())
+			.setServerId(getServerId().toString())
+			.setReadOnlyOptions(ReadOnlyType.READ_ONLY_LEASE_BASED)
+			.build(), ReadIndexProcessor.closure(index::set));
+		return index.get();
 	}
 
 	@Override

@@ -10,10 +10,12 @@ import java.util.function.Consumer;
 import java.util.function.LongConsumer;
 import java.util.function.LongSupplier;
 import java.util.function.Predicate;
+import java.util.function.Supplier;
 
 import com.alipay.sofa.jraft.Closure;
 import com.alipay.sofa.jraft.Node;
 import com.alipay.sofa.jraft.NodeManager;
+import com.alipay.sofa.jraft.ReplicatorGroup;
 import com.alipay.sofa.jraft.Status;
 import com.alipay.sofa.jraft.conf.Configuration;
 import com.alipay.sofa.jraft.core.State;
@@ -27,7 +29,6 @@ import com.alipay.sofa.jraft.option.ReadOnlyOption;
 import com.alipay.sofa.jraft.rpc.RpcRequests.ReadIndexRequest;
 import com.alipay.sofa.jraft.rpc.RpcRequests.ReadIndexResponse;
 import com.alipay.sofa.jraft.rpc.RpcResponseClosure;
-import com.alipay.sofa.jraft.rpc.RpcResponseClosureAdapter;
 import com.google.errorprone.annotations.concurrent.GuardedBy;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -41,6 +42,7 @@ import io.submarine.cluster.internal.server.storage.ServerStartException.Problem
 import io.submarine.cluster.internal.server.voters.NodeAccess;
 import io.submarine.cluster.internal.server.voters.Voters;
 import io.submarine.cluster.internal.support.concurrent.Loggers;
+import io.submarine.cluster.internal.support.concurrent.Loop;
 import io.submarine.cluster.internal.support.concurrent.TimeoutExtension;
 import io.submarine.cluster.internal.transport.raft.PeerIds;
 
@@ -67,6 +69,9 @@ public final class RaftNode implements ReadIndexSource, NodeAccess {
 
 	private final Predicate<ServerAddress> down;
 
+	/** The addresses of the voters, which a read may need for {@link #isQuorumDown}. */
+	private volatile List<ServerAddress> addresses = List.of();
+
 	private volatile List<ServerAddress> alive = List.of();
 
 	private volatile @Nullable RaftStorageFactory storage;
@@ -89,12 +94,16 @@ public final class RaftNode implements ReadIndexSource, NodeAccess {
 	 * @param down tests whether a server is known to be unreachable
 	 * @param committed supplies the highest log index that other servers report as
 	 * committed
+	 * @param replicators supplies JRaft's replicators while the node is running
+	 * @param timer notices a follower that is slow to confirm a read
 	 * @param blocking the executor for tasks that have to wait for the node's lock
 	 * @param errors receives any {@link Error} that has left the node in an unknown state
 	 */
 	public RaftNode(String group, PeerId self, DiskMonitor disk, TimeoutExtension extension,
-			Predicate<ServerAddress> down, LongSupplier committed, Executor blocking, Consumer<Throwable> errors) {
-		this.node = new JRaftNode(group, self, disk, extension, committed, errors);
+			Predicate<ServerAddress> down, LongSupplier committed, Supplier<@Nullable ReplicatorGroup> replicators,
+			Loop timer, Executor blocking, Consumer<Throwable> errors) {
+		this.node = new JRaftNode(group, self, disk, extension, committed,
+				new FollowerPoll(new ReplicatorHeartbeats(replicators), timer, blocking), errors);
 		this.down = down;
 		this.blocking = blocking;
 		this.readIndex = ReadIndexRequest.newBuilder()
@@ -255,6 +264,7 @@ public final class RaftNode implements ReadIndexSource, NodeAccess {
 	@Override
 	public void setVoters(List<PeerId> voters) {
 		this.node.setVoters(voters);
+		this.addresses = PeerIds.addresses(voters);
 	}
 
 	/**
@@ -394,15 +404,15 @@ public final class RaftNode implements ReadIndexSource, NodeAccess {
 	}
 
 	/**
-	 * Requests the commit index from the leader, using Raft's ReadIndex protocol. Before
-	 * responding, the leader sends heartbeats to confirm that it is still the leader.
+	 * Requests the commit index from the leader, using Raft's ReadIndex protocol. The
+	 * leader responds once a majority has confirmed that it is still the leader.
 	 * @param onIndex called exactly once with the result
 	 */
 	@Override
 	public void readIndex(LongConsumer onIndex) {
-		RpcResponseClosure<ReadIndexResponse> done = closure(onIndex);
+		RpcResponseClosure<ReadIndexResponse> done = ReadIndexProcessor.closure(onIndex);
 		ReadIndexProcessor.whenUnlocked(this.node, this.blocking,
-				() -> this.node.handleReadIndexRequest(this.readIndex, done), done);
+				() -> this.node.handleReadIndexRequest(this.node.shortReads.withTerm(this.readIndex), done), done);
 	}
 
 	/**
@@ -430,7 +440,7 @@ public final class RaftNode implements ReadIndexSource, NodeAccess {
 	 */
 	@Override
 	public void confirmLeadership(LongConsumer onIndex) {
-		RpcResponseClosure<ReadIndexResponse> done = closure(onIndex);
+		RpcResponseClosure<ReadIndexResponse> done = ReadIndexProcessor.closure(onIndex);
 		ReadIndexProcessor.whenUnlocked(this.node, this.blocking, () -> {
 			// A follower would forward the request to its leader, which does not know
 			// about the lease renewals made on this server. Holding the lock ensures
@@ -446,18 +456,6 @@ public final class RaftNode implements ReadIndexSource, NodeAccess {
 				done.run(new Status(RaftError.EPERM, "this server is not the leader"));
 			}
 		}, done);
-	}
-
-	private static RpcResponseClosure<ReadIndexResponse> closure(LongConsumer onIndex) {
-		return new RpcResponseClosureAdapter<>() {
-
-			@Override
-			public void run(Status status) {
-				ReadIndexResponse response = status.isOk() ? getResponse() : null;
-				onIndex.accept((response != null && response.getSuccess()) ? response.getIndex() : FAILED);
-			}
-
-		};
 	}
 
 	public void snapshot(Closure done) {
@@ -510,7 +508,7 @@ public final class RaftNode implements ReadIndexSource, NodeAccess {
 	 * to merely slow.
 	 */
 	public boolean isQuorumDown() {
-		List<ServerAddress> voters = PeerIds.addresses(voters());
+		List<ServerAddress> voters = this.addresses;
 		return 2 * voters.stream().filter(this.down).count() >= voters.size();
 	}
 

@@ -1,6 +1,7 @@
 package io.submarine.cluster.internal.server.raft;
 
 import java.util.concurrent.Executor;
+import java.util.function.LongConsumer;
 
 import com.alipay.sofa.jraft.Closure;
 import com.alipay.sofa.jraft.Status;
@@ -8,9 +9,13 @@ import com.alipay.sofa.jraft.error.RaftError;
 import com.alipay.sofa.jraft.rpc.RaftServerService;
 import com.alipay.sofa.jraft.rpc.RpcRequestClosure;
 import com.alipay.sofa.jraft.rpc.RpcRequests.ReadIndexRequest;
+import com.alipay.sofa.jraft.rpc.RpcRequests.ReadIndexResponse;
+import com.alipay.sofa.jraft.rpc.RpcResponseClosure;
+import com.alipay.sofa.jraft.rpc.RpcResponseClosureAdapter;
 import com.alipay.sofa.jraft.rpc.impl.core.ReadIndexRequestProcessor;
 import com.google.protobuf.Message;
 import org.jspecify.annotations.Nullable;
+import io.submarine.cluster.internal.server.read.ReadIndexSource;
 
 /**
  * Passes the ReadIndex requests of followers to the JRaft node of the leader. Like the
@@ -35,6 +40,20 @@ final class ReadIndexProcessor extends ReadIndexRequestProcessor {
 			this.blocking.execute(handle);
 		}
 		return null;
+	}
+
+	/** Adapts a callback of {@link ReadIndexSource} to JRaft. */
+	static RpcResponseClosure<ReadIndexResponse> closure(LongConsumer onIndex) {
+		return new RpcResponseClosureAdapter<>() {
+
+			@Override
+			public void run(Status status) {
+				ReadIndexResponse response = status.isOk() ? getResponse() : null;
+				onIndex
+					.accept((response != null && response.getSuccess()) ? response.getIndex() : ReadIndexSource.FAILED);
+			}
+
+		};
 	}
 
 	/**

@@ -9,7 +9,8 @@
  * <p>
  * As long as all followers keep up with the log, a write bypasses three of JRaft's
  * threads. See {@code DirectApply} for the leader side and {@code AppendEntriesProcessor}
- * for the follower side.
+ * for the follower side. With three voters, {@code ShortReads} confirms a read with one
+ * follower.
  * <p>
  * JRaft holds the node's lock while it writes a vote to disk or connects to an
  * unreachable peer. The methods in this package do not block on that lock, except for

@@ -167,7 +167,8 @@ final class ServerAssembly {
 		ServerReports reports = new ServerReports(address, disk, settings.storeCapacity(), this::report, this::exchange,
 				Clock.SYSTEM);
 		RaftNode node = new RaftNode(settings.cluster(), identity.peer(), disk, ticker.timeoutExtension(), raft::isDown,
-				() -> reports.committedIndex(dataSet()), threads.raft(), failure::report);
+				() -> reports.committedIndex(dataSet()), raft::replicators, threads.timer(), threads.raft(),
+				failure::report);
 		StateReader reader = new StateReader(replica, this::history, node,
 				(read) -> threads.timer().schedule(read, READ_RETRY_NANOS), threads.readers(), threads.streams(),
 				settings.electionTimeout(), rest::wake, Clock.SYSTEM);
