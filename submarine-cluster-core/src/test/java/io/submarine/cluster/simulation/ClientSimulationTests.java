@@ -2,6 +2,8 @@ package io.submarine.cluster.simulation;
 
 import java.nio.file.Path;
 import java.util.List;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.Consumer;
 
 import io.submarine.cluster.testing.LogOnlyInReplay;
 import io.submarine.cluster.testing.Seeds;
@@ -31,6 +33,14 @@ class ClientSimulationTests {
 	}
 
 	@Test
+	void shortReadsOfAClientStayLinearizableWhileTheLeaderIsReplaced() {
+		AtomicInteger shortReads = new AtomicInteger();
+		Seeds.forEach(Seeds.count(30),
+				(seed) -> run(seed, (simulation) -> shortReads.addAndGet(simulation.runWithFrequentReads())));
+		assertThat(shortReads).hasPositiveValue();
+	}
+
+	@Test
 	void sameSeedProducesTheSameEvents() {
 		for (long seed = 1; seed <= 8; seed++) {
 			assertThat(run(seed)).as("seed " + seed).hasSizeGreaterThan(10).isEqualTo(run(seed));
@@ -38,11 +48,15 @@ class ClientSimulationTests {
 	}
 
 	private static List<String> run(long seed) {
+		return run(seed, Simulation::run);
+	}
+
+	private static List<String> run(long seed, Consumer<Simulation> scenario) {
 		// Saving a position syncs a file, which is too slow to do in every run.
 		Path positions = (seed % 4 == 0) ? directory.resolve("seed-" + seed) : null;
 		Simulation simulation = new Simulation(seed, positions);
 		try {
-			simulation.run();
+			scenario.accept(simulation);
 		}
 		catch (AssertionError | RuntimeException ex) {
 			throw new AssertionError("replay with -Dsimulation.seed=%s: %s".formatted(seed, ex), ex);

@@ -208,6 +208,7 @@ final class SimulatedCluster {
 		this.uncommitted.clear();
 		this.leader = voters.get(this.random.nextInt(voters.size()));
 		this.term++;
+		voters.forEach((voter) -> voter.votedTerm = this.term);
 		announce();
 	}
 
@@ -255,7 +256,7 @@ final class SimulatedCluster {
 			// A recovery names the data set that it replaces, and a restore does not.
 			this.replaced.add(committed().history());
 		}
-		this.term = this.termsFrom;
+		resetTerm();
 		install((backup != null) ? backup.restored(newDataSet(), this.time.wallMillis()) : bootstrap());
 	}
 
@@ -266,7 +267,12 @@ final class SimulatedCluster {
 	void forgetElections(Duration downtime) {
 		crashAll(downtime);
 		this.termsFrom -= 1_000;
+		resetTerm();
+	}
+
+	private void resetTerm() {
 		this.term = this.termsFrom;
+		this.servers.forEach((server) -> server.votedTerm = 0);
 	}
 
 	void crashAll(Duration downtime) {

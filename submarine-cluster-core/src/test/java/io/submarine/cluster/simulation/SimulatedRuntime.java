@@ -24,8 +24,10 @@ import io.submarine.cluster.internal.protocol.Command;
 import io.submarine.cluster.internal.protocol.Connection;
 import io.submarine.cluster.internal.protocol.FeedChunk;
 import io.submarine.cluster.internal.protocol.FeedRequest;
+import io.submarine.cluster.internal.protocol.FollowerTerm;
 import io.submarine.cluster.internal.protocol.KeepAlive;
 import io.submarine.cluster.internal.protocol.KeepAliveReply;
+import io.submarine.cluster.internal.protocol.LeaderClaim;
 import io.submarine.cluster.internal.protocol.Query;
 import io.submarine.cluster.internal.protocol.Refusal;
 import io.submarine.cluster.internal.protocol.Reply;
@@ -257,6 +259,18 @@ final class SimulatedRuntime implements ClusterService, GroupCommit.Host, Livene
 							(reply) -> respond.accept(CallReply.newBuilder().setCommand(reply)), reject),
 					rejectsAtRandom() ? RequestRefusals.queueFull("the leader is overloaded") : null);
 		}
+		else if (request.hasTermQuery()) {
+			respond.accept(CallReply.newBuilder()
+				.setFollowerTerm(FollowerTerm.newBuilder()
+					.setDataSet(state().history())
+					.setFollower(this.server.address.toString())
+					.setTerm(Math.max(this.term, this.server.votedTerm))));
+		}
+		else if (request.getAsksFollower() && this.leading && this.server.votedTerm <= this.term) {
+			LeaderClaim claim = claim();
+			this.reader.await(request.getQuery(), claim, null, new PendingRead(deadline(request.getTimeoutMillis()),
+					() -> query(request.getQuery(), (reply) -> respond.accept(reply.setClaim(claim))), reject));
+		}
 		else if (request.hasQuery()) {
 			Query query = request.getQuery();
 			this.reader.await(query, null,
@@ -265,6 +279,18 @@ final class SimulatedRuntime implements ClusterService, GroupCommit.Host, Livene
 		else {
 			keepAlive(request, respond);
 		}
+	}
+
+	/** A deposed leader makes its claim with the log that it knows. */
+	private LeaderClaim claim() {
+		LeaderClaim.Builder claim = LeaderClaim.newBuilder()
+			.setDataSet(state().history())
+			.setTerm(this.term)
+			.setCommitIndex((this.term == this.cluster.term) ? this.cluster.log.size() : lastApplied());
+		this.cluster.servers.stream()
+			.filter((other) -> other != this.server)
+			.forEach((other) -> claim.addFollowers(other.address.toString()));
+		return claim.build();
 	}
 
 	private void query(Query query, Consumer<CallReply.Builder> respond) {

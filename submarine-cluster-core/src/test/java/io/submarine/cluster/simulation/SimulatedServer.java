@@ -28,6 +28,12 @@ final class SimulatedServer {
 
 	final List<SimulatedConnection> connections = new ArrayList<>();
 
+	/**
+	 * The term of the last election in which the server has voted. The runtime may learn
+	 * about the winner only later.
+	 */
+	long votedTerm;
+
 	private final SimulatedCluster cluster;
 
 	private final Loop faults;

@@ -4,6 +4,8 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Objects;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.BooleanSupplier;
 import java.util.random.RandomGenerator;
 import java.util.stream.Stream;
@@ -98,6 +100,35 @@ final class Simulation {
 		checkHandoverAfterShortWait();
 		if (this.faults.contains(Fault.RELEASE_IN_GAP)) {
 			checkHandoverInGap();
+		}
+	}
+
+	/**
+	 * Lets one process read so often that it asks a follower itself. The leader is then
+	 * replaced without noticing, and its successor commits the pending writes.
+	 * @return the number of requests for short reads
+	 */
+	int runWithFrequentReads() {
+		PROCESSES.forEach((name) -> this.processes.add(start(name, null)));
+		SimulatedProcess reader = this.processes.getFirst();
+		AtomicInteger shortReads = new AtomicInteger();
+		reader.network.beforeRequest = (request) -> shortReads.addAndGet(request.getAsksFollower() ? 1 : 0);
+		advance(Duration.ofSeconds(1));
+		this.processes.forEach((process) -> process.store.put());
+		advance(Duration.ofSeconds(1));
+		this.cluster.pauseDisks(Duration.ofSeconds(3));
+		this.processes.forEach((process) -> process.store.put());
+		readWhile(reader, () -> shortReads.get() == 0);
+		this.cluster.isolate(Objects.requireNonNull(this.cluster.leader), Duration.ofSeconds(4), upTo(5));
+		readWhile(reader, () -> true);
+		advance(Duration.ofSeconds(10));
+		return shortReads.get();
+	}
+
+	private void readWhile(SimulatedProcess reader, BooleanSupplier condition) {
+		for (int reads = 0; reads < 300 && condition.getAsBoolean(); reads++) {
+			reader.store.read();
+			advance(upTo(6));
 		}
 	}
 

@@ -15,6 +15,7 @@ import io.submarine.cluster.NotAppliedException.Reason;
 import io.submarine.cluster.ReadFailedException;
 import io.submarine.cluster.internal.protocol.CallReply;
 import io.submarine.cluster.internal.protocol.CallRequest;
+import io.submarine.cluster.internal.protocol.FollowerTerm;
 import io.submarine.cluster.internal.protocol.LinkException;
 import io.submarine.cluster.internal.protocol.Query;
 import io.submarine.cluster.internal.protocol.QueryReply;
@@ -27,8 +28,9 @@ import org.jspecify.annotations.Nullable;
 /**
  * Sends queries to servers and retries them until they get a response or time out. A
  * linearizable query is sent to the leader, which can respond fastest, unless the client
- * is using the local server. A query that fails or gets no timely response is retried on
- * another server.
+ * is using the local server. Its first attempt is a {@link ShortRead} if a follower is
+ * available for that. A query that fails or gets no timely response is retried on another
+ * server.
  */
 final class Reads {
 
@@ -44,6 +46,8 @@ final class Reads {
 
 	private final Router router;
 
+	private final FollowerTerms followers;
+
 	private final BackOff backOff;
 
 	private final ClusterViews views;
@@ -54,10 +58,12 @@ final class Reads {
 
 	private volatile boolean quorumLost;
 
-	Reads(boolean localWithoutQuorum, ClientThread thread, Router router, BackOff backOff, ClusterViews views) {
+	Reads(boolean localWithoutQuorum, ClientThread thread, Router router, FollowerTerms followers, BackOff backOff,
+			ClusterViews views) {
 		this.localWithoutQuorum = localWithoutQuorum;
 		this.thread = thread;
 		this.router = router;
+		this.followers = followers;
 		this.backOff = backOff;
 		this.views = views;
 	}
@@ -185,6 +191,8 @@ final class Reads {
 		 */
 		private final AtomicReference<@Nullable Attempt> latest = new AtomicReference<>();
 
+		private volatile @Nullable ShortRead shortRead;
+
 		private volatile int attempts;
 
 		private volatile @Nullable String problem;
@@ -201,11 +209,45 @@ final class Reads {
 			Attempt attempt = new Attempt(this, server, this.attempts + 1, this.thread.nanoTime());
 			this.attempts = attempt.number;
 			this.latest.set(attempt);
-			server.call(CallRequest.newBuilder().setTimeoutMillis(remainingMillis()).setQuery(this.query), attempt);
+			if (mayBeShort(attempt)) {
+				FollowerTerms followers = Reads.this.followers;
+				CompletableFuture<@Nullable FollowerTerm> term = followers.request();
+				if (term != null) {
+					ShortRead receiver = new ShortRead(followers, term, this.thread.loop.clock(), attempt,
+							() -> sendOrdinary(attempt));
+					this.shortRead = receiver;
+					server.call(request().setAsksFollower(true), receiver);
+					return;
+				}
+				followers.ordinaryRead(this.result);
+			}
+			server.call(request(), attempt);
+		}
+
+		/** A query that waits for a deletion would wait again if it were repeated. */
+		private boolean mayBeShort(Attempt attempt) {
+			return attempt.number == 1 && this.query.getConsistency() != Query.Consistency.LOCAL
+					&& this.query.getAwaitDeletion().isEmpty() && !attempt.server.isLocal()
+					&& attempt.server == Reads.this.router.leader();
+		}
+
+		/** Continues an attempt whose short read has not been confirmed. */
+		private void sendOrdinary(Attempt attempt) {
+			if (!this.result.isDone()) {
+				attempt.server.call(request(), attempt);
+			}
+		}
+
+		private CallRequest.Builder request() {
+			return CallRequest.newBuilder().setTimeoutMillis(remainingMillis()).setQuery(this.query);
 		}
 
 		@Override
 		void waits(long now) {
+			ShortRead first = this.shortRead;
+			if (first != null) {
+				first.check(now);
+			}
 			Attempt present = this.latest.get();
 			if (present != null && now - present.sentAt > FIRST_TIMEOUT_NANOS << Math.min(present.number - 1, 10)) {
 				retry(present, this.problem, null);

@@ -113,7 +113,8 @@ final class RunningClient implements Router.Listener, TopicTransport {
 		this.keepAlives = new KeepAlives(this.thread, this.router, backOff.get());
 		this.writes = new WriteDispatcher(this.queue, this.thread, this.router, backOff.get(),
 				new SessionKeeper(settings, this.thread, this.router, this.keepAlives), views);
-		this.reads = new Reads(settings.readsWithoutQuorum(), this.thread, this.router, backOff.get(), views);
+		this.reads = new Reads(settings.readsWithoutQuorum(), this.thread, this.router,
+				new FollowerTerms(this.thread, this.router, this.routes), backOff.get(), views);
 		this.streams = new Streams(this.thread, this.router, settings.operationTimeout());
 		this.retryQueue = new RetryQueue(settings.retryQueue(),
 				new CommandSubmitter(this.queue, this.writes, this.reads, this.thread), this.thread.loop,

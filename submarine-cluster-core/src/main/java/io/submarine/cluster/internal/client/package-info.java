@@ -37,8 +37,9 @@
  * <ul>
  * <li>{@code RoutedClusterClient} implements the lifecycle. {@code RunningClient} holds
  * the components that exist while the client is running.</li>
- * <li>{@code Reads} sends queries and retries them on other servers. {@code KeepAlives}
- * sends lease renewals and heartbeats. {@code Streams} resumes change feeds and scans on
+ * <li>{@code Reads} sends queries and retries them on other servers. A {@code ShortRead}
+ * saves a round trip with the help of {@code FollowerTerms}. {@code KeepAlives} sends
+ * lease renewals and heartbeats. {@code Streams} resumes change feeds and scans on
  * another server after a failure. {@code SharedFeed} serves all readers of the change
  * feed from one stream.</li>
  * <li>{@code Call} is the base class for all requests in flight. {@code ClientThread}

@@ -13,6 +13,7 @@ import io.submarine.cluster.internal.protocol.Command;
 import io.submarine.cluster.internal.protocol.FeedChunk;
 import io.submarine.cluster.internal.protocol.FeedRequest;
 import io.submarine.cluster.internal.protocol.FormatLevel;
+import io.submarine.cluster.internal.protocol.LeaderClaim;
 import io.submarine.cluster.internal.protocol.LinkException;
 import io.submarine.cluster.internal.protocol.Query;
 import io.submarine.cluster.internal.protocol.QueryReply;
@@ -111,24 +112,34 @@ public record DataRequests(int maxCommandBytes, Replica replica, GroupCommit com
 
 	/**
 	 * Runs a query once the state is recent enough.
+	 * @param claim the leader's claim if the caller gets it confirmed, and otherwise
+	 * {@code null}
 	 * @param complete adds what the state lacks to the result
 	 */
-	public void query(CallRequest request, ServerStatus status, LongSupplier stalenessMillis,
-			UnaryOperator<QueryReply> complete, ReplyReceiver receiver) {
+	public void query(CallRequest request, @Nullable LeaderClaim claim, ServerStatus status,
+			LongSupplier stalenessMillis, UnaryOperator<QueryReply> complete, ReplyReceiver receiver) {
 		Query query = request.getQuery();
 		long begin = this.instrumentation.begin();
-		this.reader.await(query, status.readRefusal(query.getConsistency()),
-				new PendingRead(deadline(request.getTimeoutMillis()), () -> {
-					QueryReply reply = complete.apply(this.reader.query(query));
-					if (query.getConsistency() == Query.Consistency.LOCAL) {
-						reply = reply.toBuilder().setStalenessMillis(stalenessMillis.getAsLong()).build();
-					}
-					this.instrumentation.read(begin, query, true);
-					reply(request, CallReply.newBuilder().setQuery(reply), receiver);
-				}, (refusal) -> {
-					this.instrumentation.read(begin, query, false);
-					refuse(request, refusal, receiver);
-				}));
+		CallReply.Builder response = CallReply.newBuilder();
+		PendingRead read = new PendingRead(deadline(request.getTimeoutMillis()), () -> {
+			QueryReply reply = complete.apply(this.reader.query(query));
+			if (query.getConsistency() == Query.Consistency.LOCAL) {
+				reply = reply.toBuilder().setStalenessMillis(stalenessMillis.getAsLong()).build();
+			}
+			this.instrumentation.read(begin, query, true);
+			reply(request, response.setQuery(reply), receiver);
+		}, (refusal) -> {
+			this.instrumentation.read(begin, query, false);
+			refuse(request, refusal, receiver);
+		});
+		Refusal unable = status.readRefusal(query.getConsistency());
+		if (claim != null) {
+			response.setClaim(claim);
+			this.reader.await(query, claim, unable, read);
+		}
+		else {
+			this.reader.await(query, unable, read);
+		}
 	}
 
 	public StreamCall scan(ScanRequest request, Supplier<ServerStatus> status, StreamReceiver<ScanPage> receiver) {

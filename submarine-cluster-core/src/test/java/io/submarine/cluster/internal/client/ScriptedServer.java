@@ -13,7 +13,9 @@ import java.util.concurrent.atomic.AtomicInteger;
 import io.submarine.cluster.ServerAddress;
 import io.submarine.cluster.internal.protocol.CallReply;
 import io.submarine.cluster.internal.protocol.CallRequest;
+import io.submarine.cluster.internal.protocol.FollowerTerm;
 import io.submarine.cluster.internal.protocol.KeepAliveReply;
+import io.submarine.cluster.internal.protocol.LeaderClaim;
 import io.submarine.cluster.internal.protocol.Query;
 import io.submarine.cluster.internal.protocol.Refusal;
 import io.submarine.cluster.internal.protocol.StatusReply;
@@ -61,6 +63,9 @@ final class ScriptedServer {
 
 	/** If not 0, the term in which the server claims to be the leader. */
 	volatile long claimedTerm;
+
+	/** If not 0, the term that the server states as a follower. */
+	volatile long votedTerm;
 
 	/** Whether every stream fails as soon as it is opened. */
 	volatile boolean refusesStreams;
@@ -186,14 +191,29 @@ final class ScriptedServer {
 				Query known = this.old
 						? request.getQuery().toBuilder().clearTransaction().clearCountPrefix().clearRange().build()
 						: request.getQuery();
+				if (request.getAsksFollower()) {
+					reply.setClaim(claim());
+				}
 				yield reply.setQuery((local ? state() : this.servers.state()).query(known)).build();
 			}
+			case TERM_QUERY -> reply.setFollowerTerm(FollowerTerm.newBuilder()
+				.setFollower(this.address.toString())
+				.setTerm((this.votedTerm > 0) ? this.votedTerm : this.servers.term())).build();
 			case STATUS -> {
 				this.statusQueries.incrementAndGet();
 				yield reply.setStatus(status()).build();
 			}
 			case TOPIC_PUBLISH, REQUEST_NOT_SET -> throw new IllegalArgumentException("empty request");
 		};
+	}
+
+	private LeaderClaim.Builder claim() {
+		LeaderClaim.Builder claim = LeaderClaim.newBuilder().setTerm(this.servers.term());
+		this.servers.addresses()
+			.stream()
+			.filter((other) -> !other.equals(this.address))
+			.forEach((other) -> claim.addFollowers(other.toString()));
+		return claim;
 	}
 
 	/**

@@ -2,6 +2,7 @@ package io.submarine.cluster.internal.server.raft;
 
 import java.time.Duration;
 import java.util.List;
+import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.Executor;
 import java.util.concurrent.atomic.AtomicInteger;
@@ -34,6 +35,8 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 
 import io.submarine.cluster.ServerAddress;
+import io.submarine.cluster.internal.protocol.FollowerTerm;
+import io.submarine.cluster.internal.protocol.LeaderClaim;
 import io.submarine.cluster.internal.server.read.ReadIndexSource;
 import io.submarine.cluster.internal.server.storage.DiskMonitor;
 import io.submarine.cluster.internal.server.storage.RaftStorageFactory;
@@ -413,6 +416,27 @@ public final class RaftNode implements ReadIndexSource, NodeAccess {
 		RpcResponseClosure<ReadIndexResponse> done = ReadIndexProcessor.closure(onIndex);
 		ReadIndexProcessor.whenUnlocked(this.node, this.blocking,
 				() -> this.node.handleReadIndexRequest(this.node.shortReads.withTerm(this.readIndex), done), done);
+	}
+
+	/**
+	 * Returns the claim of a leader that one follower can confirm. Returns {@code null}
+	 * otherwise, or if the node's lock is unavailable.
+	 */
+	public @Nullable LeaderClaim claim() {
+		return withLock(this.node::claim);
+	}
+
+	/**
+	 * Returns the current term, or {@code null} if this node is not a follower or its
+	 * lock is unavailable.
+	 */
+	public @Nullable FollowerTerm followerTerm() {
+		return withLock(this.node::followerTerm);
+	}
+
+	private <T> @Nullable T withLock(Supplier<@Nullable T> query) {
+		return this.node.<Optional<T>>tryReadLocked(() -> Optional.ofNullable(query.get()), Optional.empty())
+			.orElse(null);
 	}
 
 	/**

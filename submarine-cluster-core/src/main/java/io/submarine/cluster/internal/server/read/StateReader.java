@@ -2,11 +2,13 @@ package io.submarine.cluster.internal.server.read;
 
 import java.time.Duration;
 import java.util.concurrent.Executor;
+import java.util.function.Consumer;
 import java.util.function.LongSupplier;
 import java.util.function.Supplier;
 
 import io.submarine.cluster.internal.protocol.FeedChunk;
 import io.submarine.cluster.internal.protocol.FeedRequest;
+import io.submarine.cluster.internal.protocol.LeaderClaim;
 import io.submarine.cluster.internal.protocol.Query;
 import io.submarine.cluster.internal.protocol.QueryReply;
 import io.submarine.cluster.internal.protocol.Refusal;
@@ -103,7 +105,7 @@ public final class StateReader {
 	 * {@code null} if it accepts them
 	 */
 	public void await(Query.Consistency consistency, long minRevision, @Nullable Refusal refusal, PendingRead read) {
-		await(consistency, minRevision, "", refusal, read);
+		await(barrier(consistency), minRevision, "", refusal, read);
 	}
 
 	/**
@@ -111,10 +113,24 @@ public final class StateReader {
 	 * for a deletion has finished.
 	 */
 	public void await(Query query, @Nullable Refusal refusal, PendingRead read) {
-		await(query.getConsistency(), query.getMinRevision(), query.getAwaitDeletion(), refusal, read);
+		await(barrier(query.getConsistency()), query.getMinRevision(), query.getAwaitDeletion(), refusal, read);
 	}
 
-	private void await(Query.Consistency consistency, long minRevision, String deletion, @Nullable Refusal refusal,
+	/**
+	 * Like {@link #await(Query, Refusal, PendingRead)}, but waits for the commit index of
+	 * a claim instead of requesting one. The read is linearizable only if the claim is
+	 * confirmed.
+	 */
+	public void await(Query query, LeaderClaim claim, @Nullable Refusal refusal, PendingRead read) {
+		await((next) -> this.indexes.await(claim.getCommitIndex(), next), query.getMinRevision(),
+				query.getAwaitDeletion(), refusal, read);
+	}
+
+	private Consumer<PendingRead> barrier(Query.Consistency consistency) {
+		return (consistency != Query.Consistency.LOCAL) ? this.reads::await : PendingRead::proceed;
+	}
+
+	private void await(Consumer<PendingRead> barrier, long minRevision, String deletion, @Nullable Refusal refusal,
 			PendingRead read) {
 		if (refusal != null) {
 			read.refuse(refusal);
@@ -123,12 +139,7 @@ public final class StateReader {
 		PendingRead last = deletion.isEmpty() ? read
 				: read.thenAwait((self) -> awaitDeletion(deletion, this.clock.nanoTime() + DELETION_WAIT_NANOS, self));
 		PendingRead next = (minRevision > 0) ? last.thenAwait((self) -> this.revisions.await(minRevision, self)) : last;
-		if (consistency != Query.Consistency.LOCAL) {
-			this.reads.await(next);
-		}
-		else {
-			next.proceed();
-		}
+		barrier.accept(next);
 		if (!read.hasEnded()) {
 			this.onWaiting.run();
 		}

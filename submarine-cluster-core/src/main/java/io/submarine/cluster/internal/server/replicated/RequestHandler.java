@@ -9,7 +9,9 @@ import io.submarine.cluster.internal.protocol.Command;
 import io.submarine.cluster.internal.protocol.Configure;
 import io.submarine.cluster.internal.protocol.FeedChunk;
 import io.submarine.cluster.internal.protocol.FeedRequest;
+import io.submarine.cluster.internal.protocol.FollowerTerm;
 import io.submarine.cluster.internal.protocol.KeepAliveReply;
+import io.submarine.cluster.internal.protocol.LeaderClaim;
 import io.submarine.cluster.internal.protocol.Refusal;
 import io.submarine.cluster.internal.protocol.ReplyReceiver;
 import io.submarine.cluster.internal.protocol.RequestRefusals;
@@ -27,6 +29,7 @@ import io.submarine.cluster.internal.server.ServerStatus;
 import io.submarine.cluster.internal.server.lifecycle.ServerFailure;
 import io.submarine.cluster.internal.server.liveness.Liveness;
 import io.submarine.cluster.internal.server.liveness.RestState;
+import io.submarine.cluster.internal.server.raft.RaftNode;
 import io.submarine.cluster.internal.server.read.Replica;
 import io.submarine.cluster.internal.server.read.TopicRelay;
 import io.submarine.cluster.internal.server.storage.SnapshotPolicy;
@@ -40,7 +43,7 @@ import io.submarine.cluster.internal.server.write.GroupCommit;
  */
 record RequestHandler(ServerSettings settings, DataRequests data, StatusTracker status, ServerFailure failure,
 		RestState rest, VoterDriver voters, ServerReports reports, Replica replica, GroupCommit commits,
-		SnapshotPolicy snapshots, Liveness liveness, TopicRelay relay) {
+		SnapshotPolicy snapshots, Liveness liveness, TopicRelay relay, RaftNode node) {
 
 	static final Refusal NO_RELAY = RequestRefusals
 		.unavailable("this instance does not relay topic messages because it is not a server");
@@ -56,6 +59,9 @@ record RequestHandler(ServerSettings settings, DataRequests data, StatusTracker 
 	private static final Refusal OTHER_DATA = RequestRefusals
 		.unavailable("this server does not hold the data set (the data of one bootstrapped cluster) that the "
 				+ "client has been using");
+
+	private static final Refusal NO_FOLLOWER = RequestRefusals
+		.unavailable("this server is not a Raft follower, or its Raft node is busy");
 
 	/**
 	 * Handles a request that has a single response.
@@ -91,8 +97,9 @@ record RequestHandler(ServerSettings settings, DataRequests data, StatusTracker 
 		}
 		switch (request.getRequestCase()) {
 			case COMMAND -> submit(request, receiver);
-			case QUERY -> this.data.query(request, this.status.now(), this.status::stalenessMillis,
+			case QUERY -> this.data.query(request, claim(request), this.status.now(), this.status::stalenessMillis,
 					this.liveness::withLatestHeartbeats, receiver);
+			case TERM_QUERY -> stateTerm(request, receiver);
 			case KEEP_ALIVE -> keepAlive(request, receiver);
 			case TOPIC_PUBLISH -> publish(request, local, receiver);
 			case STATUS -> DataRequests.reply(request,
@@ -107,6 +114,21 @@ record RequestHandler(ServerSettings settings, DataRequests data, StatusTracker 
 			return RequestRefusals.unavailable("this server has failed because " + this.failure.reason());
 		}
 		return (dataSet != 0 && dataSet != this.voters.dataSet()) ? OTHER_DATA : null;
+	}
+
+	private @Nullable LeaderClaim claim(CallRequest request) {
+		LeaderClaim claim = request.getAsksFollower() ? this.node.claim() : null;
+		return (claim != null) ? claim.toBuilder().setDataSet(this.voters.dataSet()).build() : null;
+	}
+
+	private void stateTerm(CallRequest request, ReplyReceiver receiver) {
+		FollowerTerm term = this.node.followerTerm();
+		if (term == null) {
+			DataRequests.refuse(request, NO_FOLLOWER, receiver);
+			return;
+		}
+		DataRequests.reply(request,
+				CallReply.newBuilder().setFollowerTerm(term.toBuilder().setDataSet(this.voters.dataSet())), receiver);
 	}
 
 	private void submit(CallRequest request, ReplyReceiver receiver) {

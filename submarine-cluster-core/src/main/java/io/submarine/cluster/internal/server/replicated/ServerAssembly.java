@@ -211,7 +211,7 @@ final class ServerAssembly {
 				- Math.toIntExact(settings.writes().maxBatchBytes());
 		RequestHandler requests = new RequestHandler(settings,
 				new DataRequests(maxCommandBytes, replica, commits, reader, instrumentation, Clock.SYSTEM), status,
-				failure, rest, voters, reports, replica, commits, snapshots, liveness, relay);
+				failure, rest, voters, reports, replica, commits, snapshots, liveness, relay, node);
 		Watchdog watchdog = new Watchdog(settings,
 				new RuntimeWatchdogHost(node, replicators, directory, replica, reports, status, commits,
 						this::stateMachineThread, ticker, rest, port),

@@ -68,10 +68,13 @@ record LogCalls(LogLifecycle lifecycle, LogStatus status, Identity identity) imp
 					(reply) -> DataRequests.reply(request, CallReply.newBuilder().setKeepAlive(reply), receiver),
 					refuse);
 		}
-		else {
+		else if (request.hasTopicPublish()) {
 			runtime.topics.publish(request.getTopicPublish(),
 					(reply) -> DataRequests.reply(request, CallReply.newBuilder().setTopicPublish(reply), receiver),
 					refuse);
+		}
+		else {
+			refuse.accept(RequestRefusals.invalid("database mode does not support the type of the request"));
 		}
 	}
 
@@ -97,7 +100,8 @@ record LogCalls(LogLifecycle lifecycle, LogStatus status, Identity identity) imp
 		if (!query.getAwaitDeletion().isEmpty() || query.getMinRevision() > runtime.replica.state().revision()) {
 			runtime.poller.hurry();
 		}
-		runtime.requests.query(request, this.status.now(), this::stalenessMillis, UnaryOperator.identity(), receiver);
+		runtime.requests.query(request, null, this.status.now(), this::stalenessMillis, UnaryOperator.identity(),
+				receiver);
 	}
 
 	private StatusReply statusReply() {

@@ -17,9 +17,15 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
+import io.submarine.cluster.internal.client.RoutedClusterClient;
 import io.submarine.cluster.internal.protocol.CallReply;
+import io.submarine.cluster.internal.protocol.CallRequest;
 import io.submarine.cluster.internal.protocol.FollowerTerm;
+import io.submarine.cluster.internal.protocol.LeaderClaim;
+import io.submarine.cluster.internal.protocol.LeaderClaims;
 import io.submarine.cluster.internal.protocol.Query;
+import io.submarine.cluster.internal.protocol.TermQuery;
+import io.submarine.cluster.internal.server.raft.JRaftNodes;
 
 import static io.submarine.cluster.internal.server.replicated.TestCluster.eventually;
 import static org.assertj.core.api.Assertions.assertThat;
@@ -135,6 +141,50 @@ class ShortReadsTests {
 		eventually().until(() -> TestClient.of(this.followers.getFirst()).read("k"), "new"::equals);
 		CallReply reply = client.call(TestClient.get("k", Query.Consistency.LINEARIZABLE).setTimeoutMillis(300));
 		assertThat(reply.hasRefusal()).as("%s", reply).isTrue();
+		reply = client.call(shortRead().setTimeoutMillis(300));
+		assertThat(reply.hasRefusal()).as("%s", reply).isTrue();
+	}
+
+	@Test
+	void clientReadsWithoutHeartbeats() {
+		RoutedClusterClient client = this.cluster.newClient("reader");
+		Query get = shortRead().getQuery();
+		eventually().until(() -> {
+			int before = this.cluster.links().heartbeats();
+			for (int read = 0; read < READS; read++) {
+				assertThat(TestClient.await(client.query("The read", get, Duration.ofSeconds(5))).getGet().hasEntry())
+					.isTrue();
+			}
+			return this.cluster.links().heartbeats() - before;
+		}, (sent) -> sent < READS / 2);
+	}
+
+	@Test
+	void noServerConfirmsTheClaimOfAReplacedLeader() {
+		this.cluster.links().isolate(this.leader.address());
+		LeaderClaim before = TestClient.of(this.leader).call(shortRead()).getClaim();
+		assertThat(before.getDataSet()).isNotZero();
+		assertThat(this.cluster.servers()).filteredOn((server) -> confirms(server, before))
+			.containsExactlyInAnyOrderElementsOf(this.followers);
+
+		this.followers.forEach((server) -> JRaftNodes.loseLeader(server.currentNode(), Duration.ofMillis(400)));
+		eventually().until(() -> this.followers.stream()
+			.anyMatch((server) -> TestClient.await(TestClient.of(server).submit(TestClient.put("k", "new")))
+				.hasCommand()));
+		CallReply stale = TestClient.of(this.leader).call(shortRead());
+		assertThat(stale.getQuery().getGet().getEntry().getValue().toStringUtf8()).isEqualTo("old");
+		assertThat(stale.hasClaim()).isTrue();
+		assertThat(this.cluster.servers()).noneMatch((server) -> confirms(server, stale.getClaim()));
+	}
+
+	private static CallRequest.Builder shortRead() {
+		return TestClient.get("k", Query.Consistency.LINEARIZABLE).setAsksFollower(true);
+	}
+
+	private static boolean confirms(JRaftClusterServer server, LeaderClaim claim) {
+		CallReply reply = TestClient.of(server)
+			.call(CallRequest.newBuilder().setTermQuery(TermQuery.getDefaultInstance()));
+		return reply.hasFollowerTerm() && LeaderClaims.isConfirmed(claim, reply.getFollowerTerm());
 	}
 
 }
