@@ -6,8 +6,10 @@ import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.ConcurrentSkipListSet;
 import java.util.concurrent.Executor;
+import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.Consumer;
 import java.util.function.LongSupplier;
 
 import com.google.protobuf.ByteString;
@@ -18,11 +20,14 @@ import io.submarine.cluster.internal.protocol.Refusal;
 import io.submarine.cluster.internal.protocol.StreamReceiver;
 import io.submarine.cluster.internal.state.ClusterState;
 import io.submarine.cluster.internal.stats.ServerStats;
+import io.submarine.cluster.internal.support.concurrent.Clock;
 import org.jspecify.annotations.Nullable;
 
 /**
  * Manages the change feed streams that are open on this server. When a new state is
- * published, a single task resumes all of them.
+ * published, a single task resumes all of them. Small changes are sent by the publishing
+ * thread instead, which saves a handoff, as long as that hardly delays the next log
+ * entry.
  */
 final class FeedStreams {
 
@@ -36,9 +41,22 @@ final class FeedStreams {
 	 */
 	private static final long MAX_SILENT_CHANGES = 1000;
 
+	static final long SMALL_BYTES = 16 * 1024;
+
+	/** The most changes that the publishing thread reads for one stream. */
+	static final int SMALL_CHANGES = 32;
+
+	/**
+	 * The publishing thread sends nothing while resuming all streams takes longer, as it
+	 * does with many clients or many local watches.
+	 */
+	static final long QUICK_NANOS = TimeUnit.MICROSECONDS.toNanos(500);
+
 	private final Replica replica;
 
 	private final Executor executor;
+
+	private final Clock clock;
 
 	/**
 	 * The open streams, from the oldest to the newest. The fixed order allows a
@@ -53,9 +71,12 @@ final class FeedStreams {
 
 	private final AtomicBoolean waking = new AtomicBoolean();
 
-	FeedStreams(Replica replica, Executor executor) {
+	private volatile boolean quick = true;
+
+	FeedStreams(Replica replica, Executor executor, Clock clock) {
 		this.replica = replica;
 		this.executor = executor;
+		this.clock = clock;
 	}
 
 	/**
@@ -83,9 +104,28 @@ final class FeedStreams {
 		}
 	}
 
+	/**
+	 * Like {@link #published()}, but may send the changes on the calling thread.
+	 * @param bytes the size of the log entries that have led to the new state
+	 */
+	void published(long bytes) {
+		if (bytes <= SMALL_BYTES && this.quick) {
+			resumeAll(FeedStream::proceedIfCurrent);
+		}
+		else {
+			published();
+		}
+	}
+
 	private void wake() {
 		this.waking.set(false);
-		this.open.forEach(FeedStream::proceed);
+		resumeAll(FeedStream::proceed);
+	}
+
+	private void resumeAll(Consumer<FeedStream> resume) {
+		long begin = this.clock.nanoTime();
+		this.open.forEach(resume);
+		this.quick = this.clock.nanoTime() - begin <= QUICK_NANOS;
 	}
 
 	/**
@@ -190,6 +230,15 @@ final class FeedStreams {
 		@Override
 		void closed() {
 			FeedStreams.this.open.remove(this);
+		}
+
+		private void proceedIfCurrent() {
+			if (this.sentTo >= 0 && lag(FeedStreams.this.replica.state()) <= SMALL_CHANGES) {
+				proceed();
+			}
+			else {
+				signal();
+			}
 		}
 
 		private long lag(ClusterState state) {

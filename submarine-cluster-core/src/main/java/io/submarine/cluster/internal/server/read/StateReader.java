@@ -93,7 +93,7 @@ public final class StateReader {
 		ApplyWaiters immediately = new ApplyWaiters("log index", (index) -> true, executor);
 		this.confirmations = new ReadIndexBatcher(node::confirmLeadership, immediately, retry, executor,
 				electionTimeout.toNanos(), clock);
-		this.feeds = new FeedStreams(replica, streams);
+		this.feeds = new FeedStreams(replica, streams, clock);
 		this.scans = new ScanStreams(history, streams, clock);
 	}
 
@@ -246,6 +246,21 @@ public final class StateReader {
 	 * Called after a new state has been published to the replica.
 	 */
 	public void published() {
+		resumeReads();
+		this.feeds.published();
+	}
+
+	/**
+	 * Like {@link #published()}, but sends small changes to the readers of the change
+	 * feed on the calling thread, which must not hold a lock.
+	 * @param bytes the size of the log entries that have led to the new state
+	 */
+	public void published(long bytes) {
+		resumeReads();
+		this.feeds.published(bytes);
+	}
+
+	private void resumeReads() {
 		LogTime known = this.logTime;
 		long millis = this.replica.state().timeMillis();
 		if (known == null || known.millis != millis) {
@@ -253,7 +268,6 @@ public final class StateReader {
 		}
 		this.indexes.advanced(this.replica.appliedIndex());
 		this.revisions.advanced(this.replica.state().revision());
-		this.feeds.published();
 	}
 
 	/**

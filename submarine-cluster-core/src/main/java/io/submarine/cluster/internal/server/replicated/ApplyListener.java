@@ -37,7 +37,12 @@ record ApplyListener(StatusTracker status, StateChecksums checksums, StateReader
 	 * Called after a batch of log entries has been applied or a snapshot has been loaded.
 	 */
 	void published(long entries, long commands, long bytes) {
-		this.reader.published();
+		if (entries > 0) {
+			this.reader.published(bytes);
+		}
+		else {
+			this.reader.published();
+		}
 		this.snapshots.applied(entries, commands, bytes);
 	}
 

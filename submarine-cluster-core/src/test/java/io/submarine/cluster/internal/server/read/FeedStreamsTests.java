@@ -1,5 +1,6 @@
 package io.submarine.cluster.internal.server.read;
 
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 
@@ -14,6 +15,7 @@ import io.submarine.cluster.internal.protocol.StreamReceiver;
 import io.submarine.cluster.internal.state.ClusterState;
 import io.submarine.cluster.internal.state.ClusterStateMachine;
 import io.submarine.cluster.internal.state.DefaultLimits;
+import io.submarine.cluster.internal.support.concurrent.SimulatedScheduler;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -30,7 +32,16 @@ class FeedStreamsTests {
 
 	private final Replica replica = new Replica(ClusterState.empty("test", DefaultLimits.limits()));
 
-	private final FeedStreams streams = new FeedStreams(this.replica, Runnable::run);
+	private final SimulatedScheduler time = new SimulatedScheduler();
+
+	private int handoffs;
+
+	private Duration timeToSend = Duration.ZERO;
+
+	private final FeedStreams streams = new FeedStreams(this.replica, (task) -> {
+		this.handoffs++;
+		task.run();
+	}, this.time.clock());
 
 	// The restore removes revision 2000.
 	@ParameterizedTest
@@ -110,12 +121,46 @@ class FeedStreamsTests {
 		assertThat(this.streams.stats().lag()).isEqualTo(2);
 	}
 
+	@Test
+	void publishingThreadSendsOnlyAFewSmallChanges() {
+		List<FeedChunk> chunks = open(0, 0, 10);
+		assertThat(handoffsFor(FeedStreams.SMALL_CHANGES, FeedStreams.SMALL_BYTES)).isZero();
+		assertThat(handoffsFor(FeedStreams.SMALL_CHANGES + 1, 100)).isOne();
+		assertThat(handoffsFor(1, FeedStreams.SMALL_BYTES + 1)).isOne();
+		assertThat(chunks).extracting(FeedChunk::getItemsCount)
+			.containsExactly(0, FeedStreams.SMALL_CHANGES, FeedStreams.SMALL_CHANGES + 1, 1);
+	}
+
+	@Test
+	void publishingThreadSendsNothingWhileSendingIsSlow() {
+		open(0, 0, 10);
+		this.timeToSend = Duration.ofNanos(FeedStreams.QUICK_NANOS + 1);
+		assertThat(handoffsFor(1, 100)).isZero();
+		assertThat(handoffsFor(1, 100)).isOne();
+		this.timeToSend = Duration.ZERO;
+		assertThat(handoffsFor(1, 100)).isOne();
+		assertThat(handoffsFor(1, 100)).isZero();
+	}
+
+	private int handoffsFor(int changes, long bytes) {
+		for (int change = 0; change < changes; change++) {
+			apply(this.replica.appliedIndex() + 1, "watched");
+		}
+		this.handoffs = 0;
+		this.streams.published(bytes);
+		return this.handoffs;
+	}
+
 	private void put(long timeMillis, String key) {
+		apply(timeMillis, key);
+		this.streams.published();
+	}
+
+	private void apply(long timeMillis, String key) {
 		long index = this.replica.appliedIndex() + 1;
 		List<Command> put = List.of(Command.newBuilder().setPut(Put.newBuilder().setKey(key)).build());
 		this.replica.publish(
 				ClusterStateMachine.applyRow(this.replica.state(), index, timeMillis, List.of(), put).state(), index);
-		this.streams.published();
 	}
 
 	private List<FeedChunk> open(long history, long from, int demand) {
@@ -125,17 +170,19 @@ class FeedStreamsTests {
 			.setFromHistory(history)
 			.setFromRevision(from)
 			.build();
-		FeedStreams.FeedStream stream = this.streams.open(request, () -> HISTORY, new Collector(chunks));
+		FeedStreams.FeedStream stream = this.streams.open(request, () -> HISTORY,
+				new Collector(chunks, () -> this.time.advance(this.timeToSend)));
 		stream.begin();
 		stream.request(demand);
 		return chunks;
 	}
 
-	private record Collector(List<FeedChunk> chunks) implements StreamReceiver<FeedChunk> {
+	private record Collector(List<FeedChunk> chunks, Runnable onChunk) implements StreamReceiver<FeedChunk> {
 
 		@Override
 		public void onNext(FeedChunk chunk) {
 			this.chunks.add(chunk);
+			this.onChunk.run();
 		}
 
 		@Override
