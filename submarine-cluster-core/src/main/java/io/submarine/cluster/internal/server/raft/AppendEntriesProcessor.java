@@ -76,7 +76,8 @@ final class AppendEntriesProcessor extends NodeRequestProcessor<AppendEntriesReq
 		try {
 			// A null response means that JRaft responds later, once the log entries are
 			// on disk.
-			Message response = node.handleAppendEntriesRequest(request, done);
+			Message response = node.handleAppendEntriesRequest(request,
+					(node instanceof JRaftNode own) ? thenCommit(done, own) : done);
 			if (response != null) {
 				done.sendResponse(response);
 			}
@@ -89,6 +90,21 @@ final class AppendEntriesProcessor extends NodeRequestProcessor<AppendEntriesReq
 			logger.error("Failed to handle an AppendEntries request from Raft leader {}", request.getServerId(), ex);
 			done.run(new Status(RaftError.EINTERNAL, "the follower failed to handle the AppendEntries request"));
 		}
+	}
+
+	/** JRaft uses the returned closure once the log entries are on disk. */
+	private static RpcRequestClosure thenCommit(RpcRequestClosure done, JRaftNode node) {
+		return new RpcRequestClosure(done.getRpcCtx(), AppendEntriesResponse.getDefaultInstance()) {
+
+			@Override
+			public void sendResponse(Message response) {
+				done.sendResponse(response);
+				if (response instanceof AppendEntriesResponse answer && answer.getSuccess()) {
+					node.commits.retry();
+				}
+			}
+
+		};
 	}
 
 	@Override

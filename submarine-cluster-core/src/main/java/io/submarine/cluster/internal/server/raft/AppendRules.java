@@ -1,5 +1,6 @@
 package io.submarine.cluster.internal.server.raft;
 
+import com.alipay.sofa.jraft.entity.LogId;
 import com.alipay.sofa.jraft.rpc.RpcRequests.AppendEntriesRequest;
 import com.alipay.sofa.jraft.rpc.RpcRequests.AppendEntriesResponse;
 import com.google.protobuf.Message;
@@ -63,6 +64,18 @@ final class AppendRules {
 	static boolean isFromCurrentLeader(AppendEntriesRequest request, @Nullable Message response) {
 		return response == null
 				|| (response instanceof AppendEntriesResponse answer && answer.getTerm() == request.getTerm());
+	}
+
+	/**
+	 * Returns how far a follower may apply its log, given that the log of the leader of a
+	 * term is committed up to an index. A log that ends with an entry of that term is a
+	 * prefix of the leader's log. Any other log may contain entries that the leader will
+	 * replace.
+	 * @param stored the last log entry on the follower's disk. Entries that are only in
+	 * memory do not count, because JRaft could read the entries that they replace
+	 */
+	static long committedPrefix(LogId stored, long term, long commitIndex) {
+		return (stored.getTerm() == term) ? Math.min(stored.getIndex(), commitIndex) : 0;
 	}
 
 	enum Admission {

@@ -2,6 +2,7 @@ package io.submarine.cluster.internal.server.raft;
 
 import java.util.List;
 import java.util.Objects;
+import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.locks.Lock;
@@ -37,6 +38,7 @@ import com.alipay.sofa.jraft.util.timer.Timer;
 import com.google.protobuf.Message;
 import org.jspecify.annotations.Nullable;
 
+import io.submarine.cluster.internal.protocol.CommitNotice;
 import io.submarine.cluster.internal.protocol.FollowerTerm;
 import io.submarine.cluster.internal.protocol.LeaderClaim;
 import io.submarine.cluster.internal.server.raft.AppendRules.Admission;
@@ -76,6 +78,8 @@ final class JRaftNode extends NodeImpl {
 	private final TimeoutExtension extension;
 
 	final ShortReads shortReads;
+
+	final CommitReceiver commits;
 
 	final AtomicLong snapshotPartsSent = new AtomicLong();
 
@@ -126,9 +130,10 @@ final class JRaftNode extends NodeImpl {
 	private volatile @Nullable StepDownTimer stepDownTimer;
 
 	JRaftNode(String group, PeerId self, DiskMonitor disk, TimeoutExtension extension, LongSupplier committed,
-			FollowerPoll followers, Consumer<Throwable> errors) {
+			FollowerPoll followers, Executor blocking, Consumer<Throwable> errors) {
 		super(group, self);
 		this.shortReads = new ShortReads(this, followers);
+		this.commits = new CommitReceiver(this, blocking);
 		this.errors = errors;
 		this.disk = disk;
 		this.extension = extension;
@@ -540,6 +545,39 @@ final class JRaftNode extends NodeImpl {
 	}
 
 	/**
+	 * Advances a follower's commit index as far as the notice and the log allow. JRaft
+	 * takes that index only from an AppendEntries request, so this method passes it the
+	 * heartbeat that the leader could have sent. The caller must hold the write lock.
+	 * @return whether the commit index has reached the index of the notice
+	 */
+	boolean commit(CommitNotice notice) {
+		RaftStorageFactory present = storage();
+		// A heartbeat of a leader that is down would delay the election.
+		if (present == null || getNodeState() != State.STATE_FOLLOWER || present.term() != notice.getTerm()
+				|| !notice.getLeader().equals(String.valueOf(getLeaderId())) || isLeaderDown()) {
+			return false;
+		}
+		long known = getLastCommittedIndex();
+		if (known >= notice.getIndex()) {
+			return true;
+		}
+		LogId stored = present.lastLogId();
+		long index = AppendRules.committedPrefix(stored, notice.getTerm(), notice.getIndex());
+		if (index > known) {
+			super.handleAppendEntriesRequest(AppendEntriesRequest.newBuilder()
+				.setGroupId(getGroupId())
+				.setServerId(notice.getLeader())
+				.setPeerId(getServerId().toString())
+				.setTerm(notice.getTerm())
+				.setPrevLogIndex(stored.getIndex())
+				.setPrevLogTerm(stored.getTerm())
+				.setCommittedIndex(index)
+				.build(), null);
+		}
+		return index == notice.getIndex();
+	}
+
+	/**
 	 * Runs the handler for an AppendEntries request under the node's lock, unless
 	 * handling the request could block. JRaft writes to disk when the request has a new
 	 * term, and reads from disk when the request refers to an older log entry.
@@ -656,6 +694,11 @@ final class JRaftNode extends NodeImpl {
 		finally {
 			this.readLock.unlock();
 		}
+	}
+
+	/** Like {@link #readLocked}, but for a task that modifies the node. */
+	<T> T writeLocked(Supplier<T> task) {
+		return locked(this.writeLock, task);
 	}
 
 	private static <T> T locked(Lock lock, Supplier<T> task) {

@@ -106,7 +106,7 @@ public final class RaftNode implements ReadIndexSource, NodeAccess {
 			Predicate<ServerAddress> down, LongSupplier committed, Supplier<@Nullable ReplicatorGroup> replicators,
 			Loop timer, Executor blocking, Consumer<Throwable> errors) {
 		this.node = new JRaftNode(group, self, disk, extension, committed,
-				new FollowerPoll(new ReplicatorHeartbeats(replicators), timer, blocking), errors);
+				new FollowerPoll(new ReplicatorHeartbeats(replicators), timer, blocking), blocking, errors);
 		this.down = down;
 		this.blocking = blocking;
 		this.readIndex = ReadIndexRequest.newBuilder()
@@ -413,9 +413,8 @@ public final class RaftNode implements ReadIndexSource, NodeAccess {
 	 */
 	@Override
 	public void readIndex(LongConsumer onIndex) {
-		RpcResponseClosure<ReadIndexResponse> done = ReadIndexProcessor.closure(onIndex);
 		ReadIndexProcessor.whenUnlocked(this.node, this.blocking,
-				() -> this.node.handleReadIndexRequest(this.node.shortReads.withTerm(this.readIndex), done), done);
+				() -> this.node.shortReads.request(this.readIndex, onIndex), (failure) -> onIndex.accept(FAILED));
 	}
 
 	/**

@@ -1,15 +1,22 @@
 package io.submarine.cluster.internal.server.raft;
 
+import java.util.Objects;
+import java.util.function.LongConsumer;
+
 import com.alipay.sofa.jraft.Status;
+import com.alipay.sofa.jraft.entity.PeerId;
+import com.alipay.sofa.jraft.error.RaftError;
 import com.alipay.sofa.jraft.rpc.RpcRequests.ReadIndexRequest;
 import com.alipay.sofa.jraft.rpc.RpcRequests.ReadIndexResponse;
 import com.alipay.sofa.jraft.rpc.RpcResponseClosure;
 import com.google.protobuf.InvalidProtocolBufferException;
 import org.jspecify.annotations.Nullable;
 
+import io.submarine.cluster.internal.protocol.CommitNotice;
 import io.submarine.cluster.internal.protocol.FollowerTerm;
 import io.submarine.cluster.internal.protocol.LeaderClaim;
 import io.submarine.cluster.internal.protocol.LeaderClaims;
+import io.submarine.cluster.internal.server.read.ReadIndexSource;
 
 /**
  * Shortens the ReadIndex protocol while the leader {@linkplain ReadRules#needsOneFollower
@@ -20,12 +27,25 @@ import io.submarine.cluster.internal.protocol.LeaderClaims;
 record ShortReads(JRaftNode node, FollowerPoll followers) {
 
 	/**
-	 * Adds the term of a follower to its own request. JRaft passes the entries of a
-	 * request on without interpreting them, also if a former leader forwards the request.
+	 * Sends this server's own request. A follower adds its term to the entries of the
+	 * request, which JRaft passes on without interpreting them. The response is also a
+	 * commit notice, so that the read does not wait for another message.
 	 */
-	ReadIndexRequest withTerm(ReadIndexRequest request) {
+	void request(ReadIndexRequest request, LongConsumer onIndex) {
 		FollowerTerm own = this.node.followerTerm();
-		return (own != null) ? request.toBuilder().addEntries(own.toByteString()).build() : request;
+		PeerId leader = this.node.getLeaderId();
+		if (own == null || leader == null) {
+			this.node.handleReadIndexRequest(request, ReadIndexProcessor.closure(onIndex));
+			return;
+		}
+		CommitNotice.Builder notice = CommitNotice.newBuilder().setLeader(leader.toString()).setTerm(own.getTerm());
+		this.node.handleReadIndexRequest(request.toBuilder().addEntries(own.toByteString()).build(),
+				ReadIndexProcessor.closure((index) -> {
+					if (index != ReadIndexSource.FAILED) {
+						this.node.commits.receive(notice.setIndex(index).build());
+					}
+					onIndex.accept(index);
+				}));
 	}
 
 	/**
@@ -34,6 +54,11 @@ record ShortReads(JRaftNode node, FollowerPoll followers) {
 	 */
 	boolean tryRespond(ReadIndexRequest request, RpcResponseClosure<ReadIndexResponse> done) {
 		FollowerTerm stated = statedTerm(request);
+		if (stated != null && stated.getTerm() != Objects.requireNonNull(this.node.storage()).term()) {
+			// The follower would take the index for a commit in the log of its own term.
+			done.run(new Status(RaftError.EAGAIN, "the follower and the leader are in different terms"));
+			return true;
+		}
 		LeaderClaim claim = this.node.claim();
 		if (claim == null) {
 			return false;

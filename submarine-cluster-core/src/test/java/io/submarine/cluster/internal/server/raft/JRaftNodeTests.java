@@ -3,12 +3,18 @@ package io.submarine.cluster.internal.server.raft;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
+import java.util.Objects;
 
 import com.alipay.sofa.jraft.core.State;
+import com.alipay.sofa.jraft.entity.EnumOutter.EntryType;
+import com.alipay.sofa.jraft.entity.LogId;
 import com.alipay.sofa.jraft.entity.PeerId;
+import com.alipay.sofa.jraft.entity.RaftOutter.EntryMeta;
+import com.alipay.sofa.jraft.rpc.RpcContext;
 import com.alipay.sofa.jraft.rpc.RpcRequests.AppendEntriesRequest;
 import com.alipay.sofa.jraft.rpc.RpcRequests.RequestVoteRequest;
 import com.alipay.sofa.jraft.rpc.RpcRequests.RequestVoteResponse;
+import io.submarine.cluster.internal.protocol.CommitNotice;
 import io.submarine.cluster.internal.server.replicated.JRaftClusterServer;
 import io.submarine.cluster.internal.server.replicated.TestCluster;
 import io.submarine.cluster.internal.transport.raft.PeerIds;
@@ -23,6 +29,10 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.mockito.ArgumentMatchers.any;
+import static org.mockito.BDDMockito.then;
+import static org.mockito.Mockito.mock;
+import static org.mockito.Mockito.timeout;
 
 /**
  * Tests one server of a cluster of three. The other servers are stopped, so there is no
@@ -93,6 +103,58 @@ class JRaftNodeTests {
 			.setPrevLogTerm(0)
 			.setCommittedIndex(0)
 			.build(), null);
+	}
+
+	/** Stores a log entry through the processor, as if it came from the leader. */
+	private void store(long term) {
+		LogId last = this.node.writeLocked(() -> Objects.requireNonNull(this.node.storage()).lastLogId());
+		RpcContext leader = mock();
+		new AppendEntriesProcessor(Runnable::run, Runnable::run).handleRequest(leader,
+				AppendEntriesRequest.newBuilder()
+					.setGroupId(this.node.getGroupId())
+					.setServerId(this.others.get(0).toString())
+					.setPeerId(this.node.getServerId().toString())
+					.setTerm(term)
+					.setPrevLogIndex(last.getIndex())
+					.setPrevLogTerm(last.getTerm())
+					.setCommittedIndex(0)
+					.addEntries(EntryMeta.newBuilder().setTerm(term).setType(EntryType.ENTRY_TYPE_NO_OP))
+					.build());
+		then(leader).should(timeout(10_000)).sendResponse(any());
+	}
+
+	private CommitNotice notice(int leader, long term, long index) {
+		return CommitNotice.newBuilder()
+			.setLeader(this.others.get(leader).toString())
+			.setTerm(term)
+			.setIndex(index)
+			.build();
+	}
+
+	private boolean commits(CommitNotice notice) {
+		return this.node.writeLocked(() -> this.node.commit(notice));
+	}
+
+	@Test
+	void commitNoticeThatOvertakesItsLogEntryTakesEffectOnceTheEntryIsStored() {
+		long term = nextTerm();
+		long index = this.node.getLastLogIndex() + 1;
+		this.node.commits.receive(notice(0, term, index));
+		this.node.commits.receive(notice(0, term, index - 1));
+		store(term);
+		Awaitility.await().until(() -> this.node.getLastAppliedLogIndex() == index);
+	}
+
+	@Test
+	void commitNoticeAppliesOnlyToTheLogOfItsLeaderAndTerm() {
+		long term = nextTerm();
+		store(term);
+		long index = this.node.getLastLogIndex();
+		assertThat(commits(notice(1, term, index))).as("a leader of another data set").isFalse();
+		follow(term + 1);
+		assertThat(commits(notice(0, term + 1, index))).as("a leader with another log").isFalse();
+		store(term + 1);
+		assertThat(commits(notice(0, term + 1, index))).isTrue();
 	}
 
 	@Test

@@ -44,6 +44,10 @@ class ModelRules {
 				FollowerTerm.newBuilder().setFollower(ModelLog.id(server).toString()).setTerm(term).build());
 	}
 
+	int committedPrefix(ModelLog log, int term, int commitIndex) {
+		return Math.toIntExact(AppendRules.committedPrefix(log.lastId(), term, commitIndex));
+	}
+
 	boolean needsNewTermAfterQuorumLoss(ModelLog log) {
 		return ElectionRules.needsNewTerm(log.summary.newest(), false);
 	}

@@ -201,6 +201,8 @@ final class RaftModel {
 					&& confirmsReads(state, id)) == 0;
 			case LINEARIZABLE_SHORT_READS ->
 				select((id) -> state.server(id).leads() && oneFollowerConfirmsStaleRead(state, id)) == 0;
+			case SAFE_COMMIT_NOTICES ->
+				select((id) -> state.server(id).leads() && noticeCommitsWrongEntry(state, state.server(id))) == 0;
 			case ELECTABILITY -> select((id) -> state.server(id).leads()) != 0 || everyQuorumCanElect(state);
 			case LEADER_STABILITY -> select((id) -> state.server(id).leads() && canBeDisrupted(state, id)) == 0;
 		};
@@ -247,6 +249,14 @@ final class RaftModel {
 					? Math.min(leader.term(), state.server(other).term()) : state.server(other).term();
 			return IntStream.rangeClosed(this.rules.lowestStatedTerm(termAtStart), this.bounds.terms())
 				.anyMatch((term) -> this.rules.isConfirmed(claim, other, term));
+		}) != 0;
+	}
+
+	private boolean noticeCommitsWrongEntry(State state, Server leader) {
+		return select((id) -> {
+			ModelLog log = state.server(id).log();
+			int index = this.rules.committedPrefix(log, leader.term(), leader.commitIndex());
+			return index > log.length || !state.history().committed().startsWith(log.prefix(index));
 		}) != 0;
 	}
 
@@ -351,6 +361,9 @@ final class RaftModel {
 		 * before the read began.
 		 */
 		LINEARIZABLE_SHORT_READS,
+
+		/** A leader's commit notice makes any server apply only committed entries. */
+		SAFE_COMMIT_NOTICES,
 
 		/** If there is no leader, every running quorum can elect one. */
 		ELECTABILITY,

@@ -241,7 +241,15 @@ class RaftSearchTests {
 				return true;
 			}
 		};
+		ModelRules commitsAnyLog = new ModelRules() {
+			@Override
+			int committedPrefix(ModelLog log, int term, int commitIndex) {
+				return super.committedPrefix(log, log.term, commitIndex);
+			}
+		};
 		return Stream.of(
+				argumentSet("a commit notice applies to a log of another term", THREE_VOTERS,
+						Property.SAFE_COMMIT_NOTICES, commitsAnyLog),
 				argumentSet("a former only voter keeps its term", ONE_VOTER, Property.ELECTABILITY, keepsItsTerm),
 				argumentSet("a starting server trusts a log with one voter", THREE_VOTERS,
 						Property.STATE_MACHINE_SAFETY, trustsItsLog),

@@ -107,6 +107,13 @@ class ShortReadsTests {
 		assertThat(isConfirmedImmediately(withNewDisk, term)).isFalse();
 	}
 
+	/** The follower would commit its own log up to the index in the response. */
+	@Test
+	void requestOfAFollowerInAnEarlierTermIsRejected() {
+		PeerId voter = this.followers.getFirst().node().getNodeId().getPeerId();
+		assertThat(TestClient.await(requestReadIndex(voter, this.leader.view().term() - 1))).isFalse();
+	}
+
 	private boolean isConfirmedImmediately(PeerId sender, long term) {
 		return requestReadIndex(sender, term).getNow(false);
 	}
