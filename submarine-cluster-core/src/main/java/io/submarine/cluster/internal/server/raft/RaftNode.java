@@ -35,6 +35,7 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 
 import io.submarine.cluster.ServerAddress;
+import io.submarine.cluster.internal.protocol.CommitNotice;
 import io.submarine.cluster.internal.protocol.FollowerTerm;
 import io.submarine.cluster.internal.protocol.LeaderClaim;
 import io.submarine.cluster.internal.server.read.ReadIndexSource;
@@ -415,6 +416,11 @@ public final class RaftNode implements ReadIndexSource, NodeAccess {
 	public void readIndex(LongConsumer onIndex) {
 		ReadIndexProcessor.whenUnlocked(this.node, this.blocking,
 				() -> this.node.shortReads.request(this.readIndex, onIndex), (failure) -> onIndex.accept(FAILED));
+	}
+
+	/** Lets a follower apply the log entries that its leader has committed. */
+	public void commitNoticed(CommitNotice notice) {
+		this.node.commits.receive(notice);
 	}
 
 	/**

@@ -6,6 +6,7 @@ import io.submarine.cluster.internal.protocol.Reply;
 import io.submarine.cluster.internal.server.ApplyEffects;
 import io.submarine.cluster.internal.server.StateChecksums;
 import io.submarine.cluster.internal.server.liveness.Liveness;
+import io.submarine.cluster.internal.server.raft.CommitNotifier;
 import io.submarine.cluster.internal.server.read.StateReader;
 import io.submarine.cluster.internal.server.storage.SnapshotPolicy;
 import io.submarine.cluster.internal.state.ClusterState;
@@ -16,7 +17,7 @@ import io.submarine.cluster.internal.state.ClusterStateMachine.Applied;
  * state machine thread, which must not block.
  */
 record ApplyListener(StatusTracker status, StateChecksums checksums, StateReader reader, Liveness liveness,
-		SnapshotPolicy snapshots, ApplyEffects effects) {
+		SnapshotPolicy snapshots, CommitNotifier followers, ApplyEffects effects) {
 
 	void applied(ClusterState before, Applied applied, long index) {
 		this.checksums.applied(applied.state(), index);
@@ -50,7 +51,8 @@ record ApplyListener(StatusTracker status, StateChecksums checksums, StateReader
 		this.effects.countEventsAfter(revision);
 	}
 
-	void appliedAsLeader(List<Reply> replies) {
+	void appliedAsLeader(long term, long index, List<Reply> replies) {
+		this.followers.committed(term, index);
 		for (Reply reply : replies) {
 			if (reply.hasLease()) {
 				this.liveness.granted(reply.getLease().getId());

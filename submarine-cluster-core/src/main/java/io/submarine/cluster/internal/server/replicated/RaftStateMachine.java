@@ -128,7 +128,7 @@ final class RaftStateMachine extends StateMachineAdapter {
 		this.parts.replica().publish(applied.state(), entry.getIndex());
 		this.applyListener.applied(before, applied, entry.getIndex());
 		if (proposed != null) {
-			this.applyListener.appliedAsLeader(applied.replies());
+			this.applyListener.appliedAsLeader(proposed.term(), entry.getIndex(), applied.replies());
 			proposed.applied(applied.replies());
 		}
 		return Math.max(batch.getCommandsCount(), applied.state().changesAfter(before.revision()));

@@ -38,15 +38,12 @@ record RuntimeCommitHost(RaftNode node, StatusTracker status, Replica replica, L
 
 	@Override
 	public void proposed(int commands) {
-		this.followers.proposed();
 		this.instrumentation.proposed(commands);
 	}
 
 	@Override
 	public void idle() {
-		if (this.status.peers().size() > 1) {
-			this.followers.committed(this.replica.appliedIndex());
-		}
+		this.followers.idle();
 	}
 
 }

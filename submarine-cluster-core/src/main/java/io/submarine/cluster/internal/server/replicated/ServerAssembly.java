@@ -184,8 +184,8 @@ final class ServerAssembly {
 
 		LogClock clock = new LogClock(Clock.SYSTEM::wallMillis, () -> Clock.SYSTEM.nanoTime() / 1_000_000);
 		Replicators replicators = new Replicators(node, raft::replicators);
-		CommitNotifier followers = new CommitNotifier(threads.timer(), replicators);
-		raft.afterResponseToEntries(followers::sendHeartbeats);
+		CommitNotifier followers = new CommitNotifier(identity.peer(), raft::announceCommit);
+		raft.serveCommitNotices(node::commitNoticed);
 		GroupCommit commits = new GroupCommit(settings.writes(), threads.timer(),
 				new RuntimeCommitHost(node, status, replica, clock, followers, instrumentation));
 		Liveness liveness = new Liveness(address, settings.reportInterval(), replica, clock, reader, ticker, rest,
@@ -223,7 +223,7 @@ final class ServerAssembly {
 				new RecoveryCheck(voters, host, reports, Clock.SYSTEM), watchdog, requests);
 		ClusterConfigurer configurer = new ClusterConfigurer(settings, replica, reports, voters, commits, status);
 		RoleChanges roles = new RoleChanges(this.parts, clock, configurer);
-		ApplyListener applyListener = new ApplyListener(status, this.checksums, reader, liveness, snapshots,
+		ApplyListener applyListener = new ApplyListener(status, this.checksums, reader, liveness, snapshots, followers,
 				new ApplyEffects(relay, ClusterState::history, instrumentation));
 		this.stateMachine = new RaftStateMachine(this.parts, clock, applyListener, roles, instrumentation);
 

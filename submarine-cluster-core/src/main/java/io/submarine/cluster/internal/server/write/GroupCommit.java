@@ -359,7 +359,7 @@ public final class GroupCommit {
 			.setWallOffsetMillis(this.loop.clock().wallMillis() - time);
 		commands.forEach((command) -> content.addCommands(command.command()));
 		this.host.proposed(commands.size());
-		LogEntry entry = new LogEntry(content.build(), commands);
+		LogEntry entry = new LogEntry(content.build(), inTerm, commands);
 		try {
 			return this.host.propose(entry, inTerm);
 		}
@@ -412,12 +412,15 @@ public final class GroupCommit {
 
 		private final CommandBatch content;
 
+		private final long term;
+
 		private final List<PendingCommand> commands;
 
 		private final AtomicBoolean ended = new AtomicBoolean();
 
-		private LogEntry(CommandBatch content, List<PendingCommand> commands) {
+		private LogEntry(CommandBatch content, long term, List<PendingCommand> commands) {
 			this.content = content;
+			this.term = term;
 			this.commands = commands;
 		}
 
@@ -427,6 +430,11 @@ public final class GroupCommit {
 		 */
 		public CommandBatch content() {
 			return this.content;
+		}
+
+		/** Returns the only term in which the log accepts this log entry. */
+		public long term() {
+			return this.term;
 		}
 
 		/**

@@ -18,6 +18,7 @@ import com.google.protobuf.Message;
 import com.google.protobuf.StringValue;
 import io.submarine.cluster.internal.protocol.CallReply;
 import io.submarine.cluster.internal.protocol.CallRequest;
+import io.submarine.cluster.internal.protocol.CommitNotice;
 import io.submarine.cluster.internal.protocol.ServerReport;
 import io.submarine.cluster.internal.transport.frame.FrameType;
 import org.jspecify.annotations.Nullable;
@@ -74,7 +75,13 @@ enum RaftRequestType {
 	/**
 	 * The lease renewals and member heartbeats that a follower relays to the leader.
 	 */
-	KEEP_ALIVE(11, CallRequest.getDefaultInstance(), CallReply.getDefaultInstance());
+	KEEP_ALIVE(11, CallRequest.getDefaultInstance(), CallReply.getDefaultInstance()),
+
+	/**
+	 * Tells a follower that log entries are committed. This message is not part of JRaft,
+	 * and receives no response.
+	 */
+	COMMIT_NOTICE(12, CommitNotice.getDefaultInstance(), ErrorResponse.getDefaultInstance());
 
 	private static final RaftRequestType[] ALL = values();
 

@@ -169,18 +169,7 @@ final class RaftRpcClient implements RpcClient {
 		if (present != null && request instanceof InstallSnapshotRequest snapshot) {
 			present.offerSnapshot(endpoint, snapshot.getUri());
 		}
-		link(endpoint).invoke(type, (Message) request,
-				(type == RaftRequestType.APPEND_ENTRIES) ? notifying(callback) : callback, executor, timeoutMillis);
-	}
-
-	private InvokeCallback notifying(InvokeCallback callback) {
-		return (response, failure) -> {
-			callback.complete(response, failure);
-			RaftTransport present = this.transport;
-			if (present != null && failure == null) {
-				present.handledResponseToEntries();
-			}
-		};
+		link(endpoint).invoke(type, (Message) request, callback, executor, timeoutMillis);
 	}
 
 	private ServerAddress address(Endpoint endpoint) {

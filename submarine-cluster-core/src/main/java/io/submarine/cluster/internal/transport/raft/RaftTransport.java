@@ -33,6 +33,7 @@ import io.submarine.cluster.ServerAddress;
 import io.submarine.cluster.internal.protocol.CallReply;
 import io.submarine.cluster.internal.protocol.CallRequest;
 import io.submarine.cluster.internal.protocol.ClusterService;
+import io.submarine.cluster.internal.protocol.CommitNotice;
 import io.submarine.cluster.internal.protocol.Connection;
 import io.submarine.cluster.internal.protocol.LinkException;
 import io.submarine.cluster.internal.protocol.ReplyReceiver;
@@ -93,9 +94,6 @@ public final class RaftTransport implements PeerConnections {
 	};
 
 	private volatile BooleanSupplier leading = () -> false;
-
-	private volatile Runnable afterResponseToEntries = () -> {
-	};
 
 	/**
 	 * Creates the transport for a Raft node.
@@ -192,6 +190,23 @@ public final class RaftTransport implements PeerConnections {
 		else {
 			link.relay(request, receiver);
 		}
+	}
+
+	/**
+	 * Registers the handler for the commit notices of other servers.
+	 * @param handler the handler, which is called on an event loop
+	 */
+	public void serveCommitNotices(Consumer<CommitNotice> handler) {
+		serve(CommitNotice.class, Runnable::run, (notice, context) -> handler.accept(notice));
+	}
+
+	/**
+	 * Sends a commit notice to all connected servers. A server that misses it learns the
+	 * commit index from the next heartbeat.
+	 * @param notice the notice
+	 */
+	public void announceCommit(CommitNotice notice) {
+		this.links.values().forEach((link) -> link.send(RaftRequestType.COMMIT_NOTICE, notice));
 	}
 
 	private <Q> void serve(Class<Q> type, Executor executor, BiConsumer<Q, RpcContext> handler) {
@@ -434,15 +449,6 @@ public final class RaftTransport implements PeerConnections {
 		return (present != null) ? present.replicators() : null;
 	}
 
-	/**
-	 * Sets a callback that runs each time JRaft has handled a follower's response to an
-	 * AppendEntries request other than a heartbeat.
-	 * @param task the callback, which may run on an event loop and must not block
-	 */
-	public void afterResponseToEntries(Runnable task) {
-		this.afterResponseToEntries = task;
-	}
-
 	void offerSnapshot(Endpoint peer, String uri) {
 		this.server.offer(peer, uri);
 	}
@@ -460,10 +466,6 @@ public final class RaftTransport implements PeerConnections {
 
 	boolean isSuspended(ServerAddress peer) {
 		return this.suspended.contains(peer) && Clock.SYSTEM.nanoTime() - this.suspendedUntilNanos < 0;
-	}
-
-	void handledResponseToEntries() {
-		this.afterResponseToEntries.run();
 	}
 
 	void started(RaftRpcClient newClient) {

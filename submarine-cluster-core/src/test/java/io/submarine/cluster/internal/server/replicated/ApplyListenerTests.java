@@ -27,7 +27,7 @@ class ApplyListenerTests {
 
 	private final StatusTracker status = mock();
 
-	private final ApplyListener listener = new ApplyListener(this.status, mock(), mock(), mock(), mock(),
+	private final ApplyListener listener = new ApplyListener(this.status, mock(), mock(), mock(), mock(), mock(),
 			new ApplyEffects(mock(), ClusterState::history, new Instrumentation()));
 
 	@Test

@@ -20,6 +20,7 @@ import io.netty.channel.ChannelDuplexHandler;
 import io.netty.channel.ChannelHandlerContext;
 import io.netty.channel.ChannelPromise;
 import io.submarine.cluster.ServerAddress;
+import io.submarine.cluster.internal.protocol.CommitNotice;
 import io.submarine.cluster.internal.protocol.Greeting;
 import io.submarine.cluster.internal.transport.TappedSecurity;
 import io.submarine.cluster.internal.transport.TransportSettings;
@@ -48,6 +49,8 @@ public final class DroppableLinks {
 	private final Map<Channel, String> open = new ConcurrentHashMap<>();
 
 	private final AtomicInteger heartbeats = new AtomicInteger();
+
+	private final AtomicInteger commitNotices = new AtomicInteger();
 
 	private volatile Predicate<String> unreachable = (receiver) -> false;
 
@@ -137,6 +140,11 @@ public final class DroppableLinks {
 		return this.heartbeats.get();
 	}
 
+	/** How many commit notices all servers have sent so far. */
+	int commitNotices() {
+		return this.commitNotices.get();
+	}
+
 	/** Returns settings with which the connections of an instance use these links. */
 	public TransportSettings of(ServerAddress from, TransportSettings settings) {
 		return TappedSecurity.tap(settings, (to) -> new Tap(from, to.toString()));
@@ -184,6 +192,9 @@ public final class DroppableLinks {
 			for (OutgoingFrame frame : frames) {
 				if (frame.type() == HEARTBEAT) {
 					DroppableLinks.this.heartbeats.incrementAndGet();
+				}
+				if (frame.message() instanceof CommitNotice) {
+					DroppableLinks.this.commitNotices.incrementAndGet();
 				}
 				if (frame.message() instanceof Greeting greeting && greeting.getLane() == 1) {
 					DroppableLinks.this.raft.put(context.channel(), this.from + " -> " + this.to);

@@ -6,7 +6,6 @@ import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
-import java.util.function.IntSupplier;
 import java.util.stream.Stream;
 
 import org.awaitility.Awaitility;
@@ -144,23 +143,22 @@ class ThreeServersTests {
 		assertThat(micros.stream().sorted().toList().get(10)).isLessThan(50_000L);
 	}
 
-	// If an extra heartbeat started its own periodic timer, the repeated heartbeats would
-	// be counted during the final second of this test.
 	@Test
-	void isolatedWriteCausesAtMostOneExtraHeartbeatPerFollower() {
-		JRaftClusterServer follower = cluster.followers().get(0);
+	void isolatedWriteCausesOneCommitNoticePerFollowerAndNoHeartbeat() {
 		TestClient leader = TestClient.of(cluster.leader());
-		IntSupplier extra = extraHeartbeats();
+		int notices = cluster.links().commitNotices();
+		int heartbeats = cluster.links().heartbeats();
 		for (int i = 0; i < 100; i++) {
-			awaitApplied(follower, leader.apply(TestClient.put("single", "v" + i)).getRevision());
+			long revision = leader.apply(TestClient.put("single", "v" + i)).getRevision();
+			cluster.followers().forEach((follower) -> awaitApplied(follower, revision));
 		}
-		Awaitility.await()
-			.during(Duration.ofSeconds(1))
-			.untilAsserted(() -> assertThat(extra.getAsInt()).isBetween(50, 200));
+		// The margins allow for periodic heartbeats and for the leader's own writes.
+		assertThat(cluster.links().commitNotices() - notices).isBetween(180, 220);
+		assertThat(cluster.links().heartbeats() - heartbeats).isLessThan(50);
 	}
 
 	@Test
-	void leaderSendsFewExtraHeartbeatsWhileWritesAreQueued() {
+	void leaderSendsFewCommitNoticesWhileWritesAreQueued() {
 		JRaftClusterServer leader = cluster.leader();
 		TestClient client = TestClient.of(leader);
 		Operation part = Operation.newBuilder().setPut(TestClient.put("series", "v".repeat(60_000)).getPut()).build();
@@ -168,23 +166,12 @@ class ThreeServersTests {
 			.setTransaction(Transaction.newBuilder().addAllSuccess(Collections.nCopies(5, part)))
 			.build();
 		long index = leader.view().appliedIndex();
-		IntSupplier extra = extraHeartbeats();
+		int notices = cluster.links().commitNotices();
 		List<CompletableFuture<CallReply>> replies = Stream.generate(() -> client.submit(large)).limit(30).toList();
 		assertThat(replies).allSatisfy((reply) -> assertThat(TestClient.await(reply).hasRefusal()).isFalse());
 		long entries = leader.view().appliedIndex() - index;
 		assertThat(entries).isGreaterThanOrEqualTo(15);
-		assertThat(extra.getAsInt()).isLessThan((int) entries / 2);
-	}
-
-	/**
-	 * Returns a counter of the heartbeats sent from now on, excluding the periodic
-	 * heartbeats to both followers.
-	 */
-	private static IntSupplier extraHeartbeats() {
-		long start = System.nanoTime();
-		int before = cluster.links().heartbeats();
-		return () -> cluster.links().heartbeats() - before
-				- 2 * (1 + (int) (Duration.ofNanos(System.nanoTime() - start).toMillis() / 1_333));
+		assertThat(cluster.links().commitNotices() - notices).isLessThan((int) entries / 2);
 	}
 
 	private static void awaitApplied(JRaftClusterServer server, long revision) {

@@ -121,14 +121,6 @@ class ResponseThreadTests {
 		runOnExecutor(1);
 	}
 
-	@Test
-	void appendEntriesResponseListenerRunsAfterTheJraftCallback() throws Exception {
-		this.ports.transport.afterResponseToEntries(() -> this.threads.add("reported"));
-		send(NEWEST, ACCEPTED);
-		assertThat(this.threads.poll(60, TimeUnit.SECONDS)).startsWith(PortGuard.THREADS);
-		assertThat(this.threads.poll(60, TimeUnit.SECONDS)).isEqualTo("reported");
-	}
-
 	private void runOnExecutor(int count) {
 		Loopback.soon().until(() -> this.tasks.size() == count);
 		for (int i = 0; i < count; i++) {
