@@ -43,7 +43,7 @@ public final class Instrumentation {
 	 * observer is set.
 	 */
 	public long begin() {
-		return this.observer.equals(ServerObserver.NONE) ? 0 : Clock.SYSTEM.nanoTime();
+		return ServerObserver.NONE.equals(this.observer) ? 0 : Clock.SYSTEM.nanoTime();
 	}
 
 	void applied(long begin, Reply reply) {

@@ -6,12 +6,18 @@ import java.util.List;
 import java.util.zip.CRC32C;
 
 import com.google.protobuf.CodedOutputStream;
-import io.netty.buffer.ByteBuf;
+import io.netty.buffer.Unpooled;
 import io.netty.channel.ChannelHandlerContext;
-import io.netty.handler.codec.MessageToByteEncoder;
+import io.netty.handler.codec.MessageToMessageEncoder;
 
-/** Serializes a batch of frames into one buffer. */
-public final class FrameEncoder extends MessageToByteEncoder<FrameEncoder.Batch> {
+/** Serializes a batch of frames into one array. */
+public final class FrameEncoder extends MessageToMessageEncoder<FrameEncoder.Batch> {
+
+	/**
+	 * The JDK copies a whole buffer each time it tries to write it, so a large buffer is
+	 * passed on in slices.
+	 */
+	private static final int SLICE_BYTES = 128 * 1024;
 
 	private final CRC32C checksum = new CRC32C();
 
@@ -20,24 +26,24 @@ public final class FrameEncoder extends MessageToByteEncoder<FrameEncoder.Batch>
 	}
 
 	@Override
-	protected ByteBuf allocateBuffer(ChannelHandlerContext context, Batch batch, boolean direct) {
-		return context.alloc().ioBuffer(batch.bytes());
-	}
-
-	@Override
-	protected void encode(ChannelHandlerContext context, Batch batch, ByteBuf out) throws IOException {
-		ByteBuffer target = out.nioBuffer(0, batch.bytes());
+	protected void encode(ChannelHandlerContext context, Batch batch, List<Object> out) throws IOException {
+		ByteBuffer target = ByteBuffer.allocate(batch.bytes());
+		byte[] bytes = target.array();
 		for (OutgoingFrame frame : batch.frames()) {
 			int start = target.position();
-			target.putInt(frame.message().getSerializedSize()).put((byte) frame.type()).putLong(frame.id());
-			CodedOutputStream payload = CodedOutputStream.newInstance(target.duplicate());
-			frame.message().writeTo(payload);
-			int end = target.position() + frame.message().getSerializedSize();
+			int length = frame.message().getSerializedSize();
+			target.putInt(length).put((byte) frame.type()).putLong(frame.id());
+			frame.message().writeTo(CodedOutputStream.newInstance(bytes, target.position(), length));
 			this.checksum.reset();
-			this.checksum.update(target.slice(start, end - start));
-			target.position(end).putInt((int) this.checksum.getValue());
+			this.checksum.update(bytes, start, Frame.HEADER_BYTES + length);
+			target.position(target.position() + length).putInt((int) this.checksum.getValue());
 		}
-		out.writerIndex(batch.bytes());
+		int offset = 0;
+		do {
+			out.add(Unpooled.wrappedBuffer(bytes, offset, Math.min(SLICE_BYTES, bytes.length - offset)));
+			offset += SLICE_BYTES;
+		}
+		while (offset < bytes.length);
 	}
 
 	/**

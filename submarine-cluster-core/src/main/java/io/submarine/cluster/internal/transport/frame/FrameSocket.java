@@ -74,6 +74,7 @@ public final class FrameSocket extends ChannelInboundHandlerAdapter {
 		this.channel = channel;
 		this.listener = listener;
 		this.decoder = new FrameDecoder(incomplete);
+		channel.config().setAllocator(HeapBuffers.INSTANCE);
 		channel.pipeline().addLast(this.decoder, new FrameEncoder(), this);
 	}
 

@@ -33,7 +33,7 @@ class FrameCodecTests {
 	@ValueSource(ints = { 1, 2, 5, 13, 17, 1000, 1_000_000 })
 	void framesArriveWholeHoweverTheBytesAreSplit(int step) throws DisconnectException {
 		List<OutgoingFrame> frames = List.of(frame(FrameType.CALL, 1, 0), frame(255, Long.MIN_VALUE, 70_000),
-				frame(FrameType.PING, 0, 0), frame(FrameType.PART, -1, 300));
+				frame(FrameType.PING, 0, 0), frame(FrameType.PART, -1, 90_000));
 		byte[] wire = encode(frames);
 		EmbeddedChannel channel = established();
 		for (int at = 0; at < wire.length; at += step) {
@@ -107,10 +107,7 @@ class FrameCodecTests {
 	private static byte[] encode(List<OutgoingFrame> frames) {
 		EmbeddedChannel channel = new EmbeddedChannel(new FrameEncoder());
 		channel.writeOutbound(new Batch(frames));
-		ByteBuf wire = channel.readOutbound();
-		byte[] bytes = ByteBufUtil.getBytes(wire);
-		wire.release();
-		return bytes;
+		return ByteBufUtil.getBytes(Unpooled.wrappedBuffer(channel.outboundMessages().toArray(ByteBuf[]::new)));
 	}
 
 }
