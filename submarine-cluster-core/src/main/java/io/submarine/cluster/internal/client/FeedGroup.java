@@ -59,6 +59,9 @@ final class FeedGroup {
 	/** Whether the last chunk contained an item that no reader wants. */
 	boolean unwanted;
 
+	/** Whether the last chunk contained an item that a reader wants. */
+	boolean wanted;
+
 	/** Continues with a chunk that was put aside because the only reader is full. */
 	@Nullable Runnable held;
 
@@ -169,6 +172,7 @@ final class FeedGroup {
 	private void split(FeedChunk chunk, Map<FeedReader, FeedChunk.Builder> parts) {
 		List<FeedChunk.Builder> inBatch = new ArrayList<>();
 		this.unwanted = false;
+		this.wanted = false;
 		for (FeedItem item : chunk.getItemsList()) {
 			int before = inBatch.size();
 			this.readers.find(item, (reader) -> {
@@ -177,6 +181,7 @@ final class FeedGroup {
 				}
 			});
 			this.unwanted |= inBatch.size() == before;
+			this.wanted |= inBatch.size() > before;
 			if (!item.getMore()) {
 				inBatch.forEach(FeedGroup::endBatch);
 				inBatch.clear();

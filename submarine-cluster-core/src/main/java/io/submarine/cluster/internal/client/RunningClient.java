@@ -115,7 +115,9 @@ final class RunningClient implements Router.Listener, TopicTransport {
 				new SessionKeeper(settings, this.thread, this.router, this.keepAlives), views);
 		this.reads = new Reads(settings.readsWithoutQuorum(), this.thread, this.router,
 				new FollowerTerms(this.thread, this.router, this.routes), backOff.get(), views);
-		this.streams = new Streams(this.thread, this.router, settings.operationTimeout());
+		this.streams = new Streams(this.thread, this.router, settings.operationTimeout(),
+				(local != null) ? local::changesWanted : () -> {
+				});
 		this.retryQueue = new RetryQueue(settings.retryQueue(),
 				new CommandSubmitter(this.queue, this.writes, this.reads, this.thread), this.thread.loop,
 				this.commitThread);

@@ -65,6 +65,8 @@ final class SharedFeed {
 
 	private final BiFunction<FeedRequest, StreamReceiver<FeedChunk>, StreamCall> streams;
 
+	private final Runnable onWanted;
+
 	private final Set<FeedReader> readers = new LinkedHashSet<>();
 
 	/** The readers that are in no group, in the order in which they get a stream. */
@@ -96,10 +98,12 @@ final class SharedFeed {
 	 * {@code null} if there is no read server
 	 * @param streams opens a stream that survives a change of server, without calling the
 	 * receiver on the calling thread
+	 * @param onWanted runs when a local stream has delivered a change that a reader wants
 	 */
 	SharedFeed(ClientThread thread, Supplier<@Nullable Boolean> isServerLocal,
-			BiFunction<FeedRequest, StreamReceiver<FeedChunk>, StreamCall> streams) {
+			BiFunction<FeedRequest, StreamReceiver<FeedChunk>, StreamCall> streams, Runnable onWanted) {
 		this.thread = thread;
+		this.onWanted = onWanted;
 		this.isServerLocal = isServerLocal;
 		this.streams = streams;
 		this.pacedUntil = thread.nanoTime();
@@ -376,6 +380,9 @@ final class SharedFeed {
 					return false;
 				}
 				this.group.dispatch(chunk, feed::release, served);
+				if (this.group.local && this.group.wanted) {
+					feed.onWanted.run();
+				}
 				if (isLive && chunk.getGap().getReplaced()) {
 					// The catch-up streams may not know yet that their positions are
 					// void.

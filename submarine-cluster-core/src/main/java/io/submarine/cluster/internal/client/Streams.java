@@ -61,12 +61,12 @@ final class Streams {
 
 	private volatile boolean stopped;
 
-	Streams(ClientThread thread, Router router, Duration scanLimit) {
+	Streams(ClientThread thread, Router router, Duration scanLimit, Runnable onChangesWanted) {
 		this.thread = thread;
 		this.router = router;
 		this.scanLimit = scanLimit;
 		this.feed = new SharedFeed(thread, this::isServerLocal,
-				(request, receiver) -> begin(new Feed(this, request, receiver)));
+				(request, receiver) -> begin(new Feed(this, request, receiver)), onChangesWanted);
 	}
 
 	private @Nullable Boolean isServerLocal() {

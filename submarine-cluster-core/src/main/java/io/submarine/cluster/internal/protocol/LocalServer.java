@@ -137,4 +137,12 @@ public interface LocalServer extends ClusterService {
 		return null;
 	}
 
+	/**
+	 * Tells the server that its change feed has just served a reader of this instance.
+	 * The server cannot see that, because the local client reads all changes. Never
+	 * blocks.
+	 */
+	default void changesWanted() {
+	}
+
 }

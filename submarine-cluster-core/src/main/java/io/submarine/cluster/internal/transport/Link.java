@@ -307,6 +307,21 @@ public final class Link {
 		return this.failure;
 	}
 
+	/**
+	 * Runs a task on the event loop after a delay, or at once if the event loop has shut
+	 * down.
+	 * @param task the task
+	 * @param nanos the delay
+	 */
+	public void schedule(Runnable task, long nanos) {
+		try {
+			var _ = this.loop.schedule(task, nanos, TimeUnit.NANOSECONDS);
+		}
+		catch (RejectedExecutionException ex) {
+			task.run();
+		}
+	}
+
 	/** Queues a task on the event loop, or runs it at once if that has shut down. */
 	void later(Runnable task) {
 		if (!tryExecute(task)) {

@@ -50,11 +50,14 @@ class SharedFeedTests {
 
 	private boolean local;
 
+	private int wanted;
+
 	private void start(boolean database, int retained) {
 		this.local = database;
 		this.server = new FeedServerModel(this.time.newLoop("server"), database, retained,
 				() -> 1 + this.random.nextInt(2_000_000));
-		this.feed = new SharedFeed(new ClientThread(this.time.newLoop("client")), () -> this.local, this.server::feed);
+		this.feed = new SharedFeed(new ClientThread(this.time.newLoop("client")), () -> this.local, this.server::feed,
+				() -> this.wanted++);
 	}
 
 	@ParameterizedTest
@@ -88,6 +91,19 @@ class SharedFeedTests {
 			this.time.advance(PortLimits.WINDOW.dividedBy(1000));
 		}
 		assertThat(this.server.requests).hasSizeLessThan(PortLimits.CANCELLATIONS_PER_WINDOW);
+	}
+
+	@Test
+	void localServerIsToldOnlyAboutChangesThatAReaderWants() {
+		start(true, 10_000);
+		new Reader(now("watched/"));
+		settle();
+		put("other/a", "v");
+		settle();
+		assertThat(this.wanted).isZero();
+		put("watched/a", "v");
+		settle();
+		assertThat(this.wanted).isOne();
 	}
 
 	@Test

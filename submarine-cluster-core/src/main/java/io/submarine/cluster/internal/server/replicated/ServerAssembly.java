@@ -171,7 +171,7 @@ final class ServerAssembly {
 				failure::report);
 		StateReader reader = new StateReader(replica, this::history, node,
 				(read) -> threads.timer().schedule(read, READ_RETRY_NANOS), threads.readers(), threads.streams(),
-				settings.electionTimeout(), rest::wake, Clock.SYSTEM);
+				settings.electionTimeout(), this::readWaits, Clock.SYSTEM);
 		boolean freePort = settings.self().port() == 0;
 		List<ServerAddress> listed = settings.peers().stream().sorted().toList();
 		List<ServerAddress> peers = freePort ? List.of(address)
@@ -287,6 +287,11 @@ final class ServerAssembly {
 		catch (IllegalStateException ex) {
 			throw new ServerStartException(Problem.PORT_UNAVAILABLE, String.valueOf(ex.getMessage()), ex);
 		}
+	}
+
+	private void readWaits() {
+		this.parts.rest().wake();
+		this.parts.hurry();
 	}
 
 	private void restEnded() {

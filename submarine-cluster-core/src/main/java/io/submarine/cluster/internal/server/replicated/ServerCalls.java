@@ -15,6 +15,7 @@ import io.submarine.cluster.internal.protocol.FeedChunk;
 import io.submarine.cluster.internal.protocol.FeedRequest;
 import io.submarine.cluster.internal.protocol.KeepAlive;
 import io.submarine.cluster.internal.protocol.KeepAliveReply;
+import io.submarine.cluster.internal.protocol.LinkException;
 import io.submarine.cluster.internal.protocol.LocalServer;
 import io.submarine.cluster.internal.protocol.Refusal;
 import io.submarine.cluster.internal.protocol.ReplyReceiver;
@@ -70,7 +71,8 @@ record ServerCalls(ServerContext context, ServerLifecycle<ServerRuntime> lifecyc
 	@Override
 	public StreamCall feed(FeedRequest request, StreamReceiver<FeedChunk> receiver) {
 		ServerParts server = parts();
-		return (server != null) ? server.requests().feed(request, receiver)
+		return (server != null)
+				? server.requests().feed(request, this.local ? receiver : new RemoteReader(receiver, server))
 				: DataRequests.refuse(NOT_RUNNING, receiver);
 	}
 
@@ -149,6 +151,38 @@ record ServerCalls(ServerContext context, ServerLifecycle<ServerRuntime> lifecyc
 	public long stalenessMillis() {
 		ServerParts present = parts();
 		return (present != null) ? present.status().stalenessMillis() : Long.MAX_VALUE;
+	}
+
+	@Override
+	public void changesWanted() {
+		ServerParts present = parts();
+		if (present != null) {
+			present.hurry();
+		}
+	}
+
+	/** A remote client receives only the changes that its readers want. */
+	private record RemoteReader(StreamReceiver<FeedChunk> receiver,
+			ServerParts server) implements StreamReceiver<FeedChunk> {
+
+		@Override
+		public void onNext(FeedChunk chunk) {
+			this.receiver.onNext(chunk);
+			if (chunk.getItemsCount() > 0) {
+				this.server.hurry();
+			}
+		}
+
+		@Override
+		public void onEnd() {
+			this.receiver.onEnd();
+		}
+
+		@Override
+		public void onFailure(LinkException failure) {
+			this.receiver.onFailure(failure);
+		}
+
 	}
 
 }

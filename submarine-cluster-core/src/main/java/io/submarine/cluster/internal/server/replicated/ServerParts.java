@@ -108,4 +108,9 @@ record ServerParts(ServerSettings settings, ServerAddress address, Threads threa
 		this.replica.publish(ClusterState.empty(this.settings.cluster(), DefaultLimits.limits()), 0);
 	}
 
+	/** Asks the Raft leader for prompt changes, because a reader is waiting for them. */
+	void hurry() {
+		this.raft.hurry(this.status::leader);
+	}
+
 }

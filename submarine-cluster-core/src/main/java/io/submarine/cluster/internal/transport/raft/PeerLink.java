@@ -4,9 +4,12 @@ import java.time.Duration;
 import java.util.concurrent.Executor;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Consumer;
+import java.util.function.Predicate;
 import java.util.function.Supplier;
 
+import com.alipay.sofa.jraft.entity.LogId;
 import com.alipay.sofa.jraft.rpc.InvokeCallback;
+import com.alipay.sofa.jraft.rpc.RpcRequests.AppendEntriesRequest;
 import com.google.errorprone.annotations.concurrent.GuardedBy;
 import com.google.protobuf.Message;
 import io.netty.channel.EventLoop;
@@ -23,6 +26,7 @@ import io.submarine.cluster.internal.support.concurrent.Clock;
 import io.submarine.cluster.internal.transport.Link;
 import io.submarine.cluster.internal.transport.LinkFailure;
 import io.submarine.cluster.internal.transport.TransportSettings;
+import io.submarine.cluster.internal.transport.raft.FollowerPacing.Append;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -54,6 +58,8 @@ final class PeerLink {
 
 	private final RaftCalls calls;
 
+	private final FollowerPacing pacing;
+
 	private final AtomicBoolean awaited = new AtomicBoolean();
 
 	/**
@@ -84,7 +90,7 @@ final class PeerLink {
 	private long lastRequestId;
 
 	PeerLink(ServerAddress address, EventLoop loop, TransportSettings settings, Identity self, Runnable onConnected,
-			Link.FailureListener onFailure) {
+			Link.FailureListener onFailure, Predicate<LogId> hasMajority) {
 		this.link = new Link(address, self, RaftCalls.LANES, loop, settings, () -> {
 			this.returnedNanos = this.stopped ? Clock.SYSTEM.nanoTime() : null;
 			this.stopped = false;
@@ -94,7 +100,13 @@ final class PeerLink {
 		long maximumBytes = Math.min(settings.links().maximumPendingBytes(),
 				Runtime.getRuntime().maxMemory() / HEAP_PER_LINK);
 		this.calls = new RaftCalls(this.link, maximumBytes);
+		this.pacing = new FollowerPacing(this.calls, hasMajority,
+				(task) -> this.link.schedule(task, FollowerPacing.DELAY_NANOS), Clock.SYSTEM);
 		this.link.open();
+	}
+
+	FollowerPacing pacing() {
+		return this.pacing;
 	}
 
 	boolean isDown() {
@@ -180,11 +192,14 @@ final class PeerLink {
 	 * event loop.
 	 */
 	void invoke(RaftRequestType type, Message request, InvokeCallback callback, Executor executor, long timeoutMillis) {
-		if (isUp()) {
-			this.calls.invoke(type, request, callback, executor, timeoutMillis);
+		if (!isUp()) {
+			RaftCallbacks.fail(callback, executor, this.link.failure());
+		}
+		else if (type == RaftRequestType.APPEND_ENTRIES) {
+			this.pacing.append(new Append((AppendEntriesRequest) request, callback, executor, timeoutMillis));
 		}
 		else {
-			RaftCallbacks.fail(callback, executor, this.link.failure());
+			this.calls.invoke(type, request, callback, executor, timeoutMillis);
 		}
 	}
 

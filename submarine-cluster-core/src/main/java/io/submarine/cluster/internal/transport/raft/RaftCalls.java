@@ -9,10 +9,12 @@ import com.alipay.sofa.jraft.rpc.RpcRequests.AppendEntriesRequest;
 import com.alipay.sofa.jraft.rpc.RpcRequests.AppendEntriesResponse;
 import com.google.protobuf.Message;
 
+import io.submarine.cluster.internal.protocol.CommitNotice;
 import io.submarine.cluster.internal.support.concurrent.Clock;
 import io.submarine.cluster.internal.transport.Link;
 import io.submarine.cluster.internal.transport.LinkFailure;
 import io.submarine.cluster.internal.transport.PendingCall;
+import io.submarine.cluster.internal.transport.raft.FollowerPacing.Append;
 
 /**
  * Sends the requests to one other Raft node, and chooses the thread for each response.
@@ -20,7 +22,7 @@ import io.submarine.cluster.internal.transport.PendingCall;
  * Log entries and snapshot files have a lane of their own. Heartbeats, votes and reads
  * therefore never wait behind them, not even in the buffers of the operating system.
  */
-final class RaftCalls {
+final class RaftCalls implements FollowerPacing.Sender {
 
 	static final int LANES = 2;
 
@@ -92,6 +94,17 @@ final class RaftCalls {
 	/** Sends a small message that receives no response, and may be lost. */
 	void send(RaftRequestType type, Message message) {
 		this.link.send(lane(type), type.frameType(), message);
+	}
+
+	@Override
+	public void append(Append append) {
+		invoke(RaftRequestType.APPEND_ENTRIES, append.request(), append.callback(), append.executor(),
+				append.timeoutMillis());
+	}
+
+	@Override
+	public void announce(CommitNotice notice) {
+		send(RaftRequestType.COMMIT_NOTICE, notice);
 	}
 
 	private static int lane(RaftRequestType type) {

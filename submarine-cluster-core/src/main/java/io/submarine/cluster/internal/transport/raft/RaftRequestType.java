@@ -19,6 +19,7 @@ import com.google.protobuf.StringValue;
 import io.submarine.cluster.internal.protocol.CallReply;
 import io.submarine.cluster.internal.protocol.CallRequest;
 import io.submarine.cluster.internal.protocol.CommitNotice;
+import io.submarine.cluster.internal.protocol.HurryNotice;
 import io.submarine.cluster.internal.protocol.ServerReport;
 import io.submarine.cluster.internal.transport.frame.FrameType;
 import org.jspecify.annotations.Nullable;
@@ -81,7 +82,13 @@ enum RaftRequestType {
 	 * Tells a follower that log entries are committed. This message is not part of JRaft,
 	 * and receives no response.
 	 */
-	COMMIT_NOTICE(12, CommitNotice.getDefaultInstance(), ErrorResponse.getDefaultInstance());
+	COMMIT_NOTICE(12, CommitNotice.getDefaultInstance(), ErrorResponse.getDefaultInstance()),
+
+	/**
+	 * Tells the leader that readers on a follower are waiting. This message is not part
+	 * of JRaft, and receives no response.
+	 */
+	HURRY(13, HurryNotice.getDefaultInstance(), ErrorResponse.getDefaultInstance());
 
 	private static final RaftRequestType[] ALL = values();
 
@@ -104,10 +111,11 @@ enum RaftRequestType {
 
 	/**
 	 * Returns whether the request or its response can be large, and thus must not share a
-	 * socket with heartbeats and votes.
+	 * socket with heartbeats and votes. A commit notice travels with the log entries, so
+	 * that both can share a write.
 	 */
 	boolean isBulk() {
-		return this == APPEND_ENTRIES || this == GET_FILE;
+		return this == APPEND_ENTRIES || this == COMMIT_NOTICE || this == GET_FILE;
 	}
 
 	Message request() {

@@ -21,6 +21,7 @@ import java.util.function.UnaryOperator;
 import java.util.stream.LongStream;
 
 import com.alipay.sofa.jraft.ReplicatorGroup;
+import com.alipay.sofa.jraft.entity.LogId;
 import com.alipay.sofa.jraft.entity.PeerId;
 import com.alipay.sofa.jraft.option.RpcOptions;
 import com.alipay.sofa.jraft.rpc.RpcContext;
@@ -35,6 +36,7 @@ import io.submarine.cluster.internal.protocol.CallRequest;
 import io.submarine.cluster.internal.protocol.ClusterService;
 import io.submarine.cluster.internal.protocol.CommitNotice;
 import io.submarine.cluster.internal.protocol.Connection;
+import io.submarine.cluster.internal.protocol.HurryNotice;
 import io.submarine.cluster.internal.protocol.LinkException;
 import io.submarine.cluster.internal.protocol.ReplyReceiver;
 import io.submarine.cluster.internal.protocol.RequestRefusals;
@@ -79,6 +81,8 @@ public final class RaftTransport implements PeerConnections {
 
 	private volatile boolean closed;
 
+	private volatile long hurriedNanos = Clock.SYSTEM.nanoTime() - FollowerPacing.HURRY_NANOS;
+
 	private volatile Set<ServerAddress> suspended = Set.of();
 
 	private volatile long suspendedUntilNanos;
@@ -107,6 +111,8 @@ public final class RaftTransport implements PeerConnections {
 		this.server = new RaftRpcServer(port);
 		this.self = new Identity(port.cluster(), "", true);
 		serve(StringValue.class, Runnable::run, this::onPeerStopping);
+		serve(HurryNotice.class, Runnable::run,
+				(notice, context) -> withLink(notice.getFollower(), (link) -> link.pacing().hurry()));
 		port.servePeers(this.server, this::close);
 	}
 
@@ -206,7 +212,33 @@ public final class RaftTransport implements PeerConnections {
 	 * @param notice the notice
 	 */
 	public void announceCommit(CommitNotice notice) {
-		this.links.values().forEach((link) -> link.send(RaftRequestType.COMMIT_NOTICE, notice));
+		this.links.values().forEach((link) -> link.pacing().announce(notice));
+	}
+
+	/**
+	 * Asks the leader to send changes without delay for a while, because a read or a
+	 * watch on this server is waiting for them. This method is cheap enough to call for
+	 * every read.
+	 * @param leader supplies the address of the leader, if one is known
+	 */
+	public void hurry(Supplier<@Nullable ServerAddress> leader) {
+		long now = Clock.SYSTEM.nanoTime();
+		if (now - this.hurriedNanos >= FollowerPacing.HURRY_NANOS / 2) {
+			this.hurriedNanos = now;
+			ServerAddress address = leader.get();
+			PeerLink link = (address != null) ? present(address) : null;
+			if (link != null) {
+				link.send(RaftRequestType.HURRY, HurryNotice.newBuilder().setFollower(this.self.member()).build());
+			}
+		}
+	}
+
+	private boolean hasMajority(LogId entry) {
+		int followers = 0;
+		for (PeerLink link : this.links.values()) {
+			followers += link.pacing().hasAcknowledged(entry) ? 1 : 0;
+		}
+		return followers >= (this.links.size() + 1) / 2;
 	}
 
 	private <Q> void serve(Class<Q> type, Executor executor, BiConsumer<Q, RpcContext> handler) {
@@ -354,12 +386,16 @@ public final class RaftTransport implements PeerConnections {
 	}
 
 	private void onPeerStopping(StringValue address, RpcContext context) {
+		withLink(address.getValue(), PeerLink::onPeerStopping);
+		context.sendResponse(ErrorResponse.newBuilder().setErrorCode(0).build());
+	}
+
+	private void withLink(String address, Consumer<PeerLink> action) {
 		this.links.forEach((peer, link) -> {
-			if (peer.toString().equals(address.getValue())) {
-				link.onPeerStopping();
+			if (peer.toString().equals(address)) {
+				action.accept(link);
 			}
 		});
-		context.sendResponse(ErrorResponse.newBuilder().setErrorCode(0).build());
 	}
 
 	/**
@@ -504,8 +540,10 @@ public final class RaftTransport implements PeerConnections {
 	 * connection could outlive its event loop.
 	 */
 	private synchronized @Nullable PeerLink open(ServerAddress peer) {
-		return this.closed ? null : this.links.computeIfAbsent(peer, (key) -> new PeerLink(key, this.port.nextLoop(),
-				this.port.settings(), this.self, () -> connected(key), (wasUp) -> this.onFailure.accept(key, wasUp)));
+		return this.closed ? null
+				: this.links.computeIfAbsent(peer,
+						(key) -> new PeerLink(key, this.port.nextLoop(), this.port.settings(), this.self,
+								() -> connected(key), (wasUp) -> this.onFailure.accept(key, wasUp), this::hasMajority));
 	}
 
 	void disconnect(ServerAddress peer) {

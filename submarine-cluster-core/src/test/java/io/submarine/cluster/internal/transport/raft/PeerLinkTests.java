@@ -142,7 +142,7 @@ class PeerLinkTests {
 						Loopback.settings(new SharedSecret(() -> List.of("any secret"))),
 						new Identity("cluster", "a:1", true), () -> {
 						}, (wasUp) -> {
-						});
+						}, (entry) -> false);
 				loopback.atEnd(link::close);
 				try (Socket timedOut = paused.accept(); Socket next = paused.accept()) {
 					assertThat(link.isAbsent()).as("after %s, during %s", timedOut, next).isFalse();
