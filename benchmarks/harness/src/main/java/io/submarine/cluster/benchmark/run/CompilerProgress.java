@@ -18,6 +18,9 @@ final class CompilerProgress {
 	 */
 	private static final int THRESHOLD_CALLS = 5_000;
 
+	/** The share of one core above which the compilers distort a measurement. */
+	private static final double BUSY_SHARE = 0.08;
+
 	private long calls;
 
 	private int idleTurns;
@@ -26,6 +29,10 @@ final class CompilerProgress {
 		this.calls += turn.calls();
 		boolean idle = this.calls >= THRESHOLD_CALLS && turn.used().compilerNanos() < IDLE_SHARE * turn.nanos();
 		this.idleTurns = idle ? this.idleTurns + 1 : 0;
+	}
+
+	static boolean isBusy(Turn turn) {
+		return turn.used().compilerNanos() > BUSY_SHARE * turn.nanos();
 	}
 
 	boolean isFinished() {

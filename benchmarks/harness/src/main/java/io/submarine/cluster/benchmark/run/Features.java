@@ -18,6 +18,8 @@ import io.submarine.cluster.benchmark.client.Json;
  */
 public final class Features {
 
+	private static final int QUICK_WARM_UP_TURNS = 20;
+
 	private final FeatureOptions options;
 
 	private final List<Result> results = new ArrayList<>();
@@ -115,7 +117,12 @@ public final class Features {
 
 	private void warmUp(Line line, List<Contestant> running) {
 		if (!this.options.optimizing()) {
-			var _ = line.run(2 * this.options.millis, running);
+			// A slow machine needs several turns even for the quick compiler.
+			int turns = QUICK_WARM_UP_TURNS;
+			while (line.run(2 * this.options.millis, running).filter(CompilerProgress::isBusy).isPresent()
+					&& turns > 1) {
+				turns--;
+			}
 			return;
 		}
 		CompilerProgress progress = new CompilerProgress();
