@@ -466,10 +466,12 @@
 					<ignoredUsedUndeclaredDependencies>
 						<dependency>com.fasterxml.jackson.core:jackson-annotations</dependency>
 						<dependency>io.dropwizard.metrics:metrics-core</dependency>
+						<dependency>io.netty:netty-transport</dependency>
 					</ignoredUsedUndeclaredDependencies>
 					<ignoredNonTestScopedDependencies>
 						<dependency>com.fasterxml.jackson.core:jackson-annotations</dependency>
 						<dependency>io.dropwizard.metrics:metrics-core</dependency>
+						<dependency>io.netty:netty-transport</dependency>
 						<!-- The compiler needs the superclass of WebSocketHandlerMapping, which the bytecode does not name. -->
 						<dependency>org.springframework:spring-webmvc</dependency>
 					</ignoredNonTestScopedDependencies>

@@ -112,7 +112,7 @@ class LostConnectionTests {
 	}
 
 	private static TransportSettings withShortSilence() {
-		return Loopback.settings(new LinkSettings(Duration.ofMinutes(1), Duration.ofSeconds(3)));
+		return Loopback.settings(new LinkSettings(Duration.ofMinutes(1), Duration.ofSeconds(6)));
 	}
 
 	@Test

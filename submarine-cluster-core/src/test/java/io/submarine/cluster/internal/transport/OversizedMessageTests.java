@@ -2,8 +2,8 @@ package io.submarine.cluster.internal.transport;
 
 import java.io.IOException;
 import java.time.Duration;
-import java.util.List;
 
+import com.google.common.primitives.Bytes;
 import io.submarine.cluster.internal.stats.ServerStats.ConnectionRefusal;
 import io.submarine.cluster.internal.transport.frame.FrameType;
 import io.submarine.cluster.internal.transport.guard.PortLimits;
@@ -64,10 +64,11 @@ class OversizedMessageTests {
 			// The second round shows that closed connections have released their share.
 			for (int round = 1; round <= 2; round++) {
 				try (RawConnection first = small.connect().greet(); RawConnection second = small.connect().greet()) {
-					for (RawConnection connection : List.of(first, second)) {
-						connection.write(RawConnection.header(400_000, FrameType.CALL, 1));
-						connection.write(new byte[390_000]);
-					}
+					long before = small.port().stats().receivedBytes();
+					byte[] start = Bytes.concat(RawConnection.header(400_000, FrameType.CALL, 1), new byte[390_000]);
+					first.write(start);
+					Loopback.soon().until(() -> small.port().stats().receivedBytes() >= before + start.length);
+					second.write(start);
 					long expected = round;
 					Loopback.soon().until(() -> Loopback.refused(small.port()) == expected);
 					assertThat(small.isClientFromBeforeUp()).isTrue();
