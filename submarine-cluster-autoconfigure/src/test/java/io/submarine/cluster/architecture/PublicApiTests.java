@@ -47,7 +47,8 @@ class PublicApiTests {
 	 * library.
 	 */
 	private static final Map<String, String> CONTAINED_EXCEPTIONS = Map.ofEntries(
-			Map.entry("AuthenticationException", "StatusTranslator converts it to a LinkException"),
+			Map.entry("AuthenticationException", "LinkFailure converts it to a LinkException"),
+			Map.entry("DisconnectException", "LinkFailure converts it to a LinkException"),
 			Map.entry("LinkException", "the client retries the call or throws a ClusterException"),
 			Map.entry("LogStoreException", "the server of database mode retries, or converts it to a refusal"),
 			Map.entry("UnsuitableInstanceException", "it becomes a ClusterStartException or the reason of the status"),

@@ -9,6 +9,7 @@ import com.alipay.sofa.jraft.entity.EnumOutter.EntryType;
 import com.alipay.sofa.jraft.entity.LogId;
 import com.alipay.sofa.jraft.entity.RaftOutter.EntryMeta;
 import com.alipay.sofa.jraft.rpc.RpcRequests.AppendEntriesRequest;
+import com.alipay.sofa.jraft.rpc.RpcRequests.AppendEntriesResponse;
 import com.google.protobuf.ByteString;
 import org.junit.jupiter.api.Test;
 
@@ -161,8 +162,9 @@ class FollowerPacingTests implements FollowerPacing.Sender {
 	}
 
 	private void respond() {
-		Append append = this.sent.removeFirst();
-		append.callback().complete(TwoPorts.appended(append.request()), null);
+		this.sent.removeFirst()
+			.callback()
+			.complete(AppendEntriesResponse.newBuilder().setTerm(1).setSuccess(true).build(), null);
 	}
 
 	private void offer(AppendEntriesRequest... requests) {
@@ -175,8 +177,13 @@ class FollowerPacingTests implements FollowerPacing.Sender {
 	}
 
 	private static AppendEntriesRequest entry(long index) {
-		return TwoPorts.entries(index - 1, 0)
-			.toBuilder()
+		return AppendEntriesRequest.newBuilder()
+			.setGroupId("group")
+			.setServerId("a:1")
+			.setPeerId("b:1")
+			.setTerm(1)
+			.setPrevLogTerm(1)
+			.setPrevLogIndex(index - 1)
 			.setCommittedIndex(index - 1)
 			.addEntries(EntryMeta.newBuilder().setTerm(1).setType(EntryType.ENTRY_TYPE_DATA).setDataLen(1))
 			.setData(ByteString.copyFromUtf8(Long.toString(index)))
