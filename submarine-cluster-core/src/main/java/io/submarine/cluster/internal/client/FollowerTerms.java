@@ -76,26 +76,36 @@ final class FollowerTerms {
 
 	/**
 	 * Requests the term that the follower has at some point after this call.
-	 * @return a future that completes with {@code null} if the follower fails or is
-	 * dropped, or {@code null} if no follower is in use
+	 * @param read sends the query to the leader, which goes first because it needs longer
+	 * to respond. Receives a future that completes with the term, or with {@code null} if
+	 * the follower fails or is dropped
+	 * @return {@code false} if no follower is in use, in which case nothing was sent
 	 */
-	@Nullable CompletableFuture<@Nullable FollowerTerm> request() {
+	boolean request(Consumer<CompletableFuture<@Nullable FollowerTerm>> read) {
 		Round round;
+		boolean starts;
 		synchronized (this) {
 			if (this.follower == null) {
-				return null;
+				return false;
 			}
-			if (this.inFlight != null) {
-				if (this.next == null) {
-					this.next = new Round(this.follower);
-				}
-				return this.next.term;
+			starts = this.inFlight == null;
+			round = (this.next != null) ? this.next : new Round(this.follower);
+			if (starts) {
+				this.inFlight = round;
 			}
-			round = new Round(this.follower);
-			this.inFlight = round;
+			else {
+				this.next = round;
+			}
 		}
-		send(round);
-		return round.term;
+		try {
+			read.accept(round.term);
+		}
+		finally {
+			if (starts) {
+				send(round);
+			}
+		}
+		return true;
 	}
 
 	private void send(Round round) {

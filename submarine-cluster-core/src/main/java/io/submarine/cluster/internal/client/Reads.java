@@ -210,18 +210,19 @@ final class Reads {
 			this.attempts = attempt.number;
 			this.latest.set(attempt);
 			if (mayBeShort(attempt)) {
-				FollowerTerms followers = Reads.this.followers;
-				CompletableFuture<@Nullable FollowerTerm> term = followers.request();
-				if (term != null) {
-					ShortRead receiver = new ShortRead(followers, term, this.thread.loop.clock(), attempt,
-							() -> sendOrdinary(attempt));
-					this.shortRead = receiver;
-					server.call(request().setAsksFollower(true), receiver);
+				if (Reads.this.followers.request((term) -> sendShort(attempt, term))) {
 					return;
 				}
-				followers.ordinaryRead(this.result);
+				Reads.this.followers.ordinaryRead(this.result);
 			}
 			server.call(request(), attempt);
+		}
+
+		private void sendShort(Attempt attempt, CompletableFuture<@Nullable FollowerTerm> term) {
+			ShortRead receiver = new ShortRead(Reads.this.followers, term, this.thread.loop.clock(), attempt,
+					() -> sendOrdinary(attempt));
+			this.shortRead = receiver;
+			attempt.server.call(request().setAsksFollower(true), receiver);
 		}
 
 		/** A query that waits for a deletion would wait again if it were repeated. */

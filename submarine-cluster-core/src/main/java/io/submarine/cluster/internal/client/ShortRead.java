@@ -40,7 +40,7 @@ final class ShortRead implements ReplyReceiver {
 
 	/**
 	 * Creates the receiver for a request that is about to be sent to the leader.
-	 * @param term the result of {@link FollowerTerms#request}
+	 * @param term the future from {@link FollowerTerms#request}
 	 * @param receiver receives a linearizable result, a rejection or a failure
 	 * @param repeat called instead of the receiver if the result remains unconfirmed
 	 */

@@ -83,10 +83,15 @@ public final class StateChecksums {
 		StateAt before = this.applied;
 		StateAt now = new StateAt(state, index);
 		this.applied = now;
-		long period = periodMillis(state);
-		if (before != null && before.state.timeMillis() / period != state.timeMillis() / period) {
+		// The shortest period is tested first, because it costs less to determine.
+		if (before != null && startsPeriod(before.state, state, MIN_PERIOD_MILLIS)
+				&& startsPeriod(before.state, state, periodMillis(state))) {
 			choose(now);
 		}
+	}
+
+	private static boolean startsPeriod(ClusterState before, ClusterState after, long periodMillis) {
+		return before.timeMillis() / periodMillis != after.timeMillis() / periodMillis;
 	}
 
 	/**

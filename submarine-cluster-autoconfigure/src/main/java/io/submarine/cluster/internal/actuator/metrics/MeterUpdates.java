@@ -25,7 +25,7 @@ final class MeterUpdates {
 	static final int CAPACITY = 65_536;
 
 	/** Updates are batched, so that a write does not have to wake up another thread. */
-	static final Duration DELAY = Duration.ofMillis(10);
+	static final Duration DELAY = Duration.ofMillis(50);
 
 	private static final Logger logger = Loggers.get(MeterUpdates.class);
 

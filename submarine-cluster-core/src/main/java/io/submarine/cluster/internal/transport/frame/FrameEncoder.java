@@ -8,10 +8,11 @@ import java.util.zip.CRC32C;
 import com.google.protobuf.CodedOutputStream;
 import io.netty.buffer.Unpooled;
 import io.netty.channel.ChannelHandlerContext;
-import io.netty.handler.codec.MessageToMessageEncoder;
+import io.netty.channel.ChannelOutboundHandlerAdapter;
+import io.netty.channel.ChannelPromise;
 
 /** Serializes a batch of frames into one array. */
-public final class FrameEncoder extends MessageToMessageEncoder<FrameEncoder.Batch> {
+public final class FrameEncoder extends ChannelOutboundHandlerAdapter {
 
 	/**
 	 * The JDK copies a whole buffer each time it tries to write it, so a large buffer is
@@ -21,12 +22,17 @@ public final class FrameEncoder extends MessageToMessageEncoder<FrameEncoder.Bat
 
 	private final CRC32C checksum = new CRC32C();
 
-	FrameEncoder() {
-		super(Batch.class);
+	@Override
+	public void write(ChannelHandlerContext context, Object message, ChannelPromise promise) throws IOException {
+		byte[] bytes = encode((Batch) message);
+		int offset = 0;
+		for (; bytes.length - offset > SLICE_BYTES; offset += SLICE_BYTES) {
+			var _ = context.write(Unpooled.wrappedBuffer(bytes, offset, SLICE_BYTES), context.voidPromise());
+		}
+		var _ = context.write(Unpooled.wrappedBuffer(bytes, offset, bytes.length - offset), promise);
 	}
 
-	@Override
-	protected void encode(ChannelHandlerContext context, Batch batch, List<Object> out) throws IOException {
+	private byte[] encode(Batch batch) throws IOException {
 		ByteBuffer target = ByteBuffer.allocate(batch.bytes());
 		byte[] bytes = target.array();
 		for (OutgoingFrame frame : batch.frames()) {
@@ -38,12 +44,7 @@ public final class FrameEncoder extends MessageToMessageEncoder<FrameEncoder.Bat
 			this.checksum.update(bytes, start, Frame.HEADER_BYTES + length);
 			target.position(target.position() + length).putInt((int) this.checksum.getValue());
 		}
-		int offset = 0;
-		do {
-			out.add(Unpooled.wrappedBuffer(bytes, offset, Math.min(SLICE_BYTES, bytes.length - offset)));
-			offset += SLICE_BYTES;
-		}
-		while (offset < bytes.length);
+		return bytes;
 	}
 
 	/**
