@@ -1,5 +1,6 @@
 package io.submarine.cluster.internal.lock;
 
+import java.time.Duration;
 import java.util.HashSet;
 import java.util.Iterator;
 import java.util.LinkedHashMap;
@@ -35,6 +36,12 @@ import org.slf4j.Logger;
 final class LockQueue {
 
 	private static final Logger logger = Loggers.get(ClusterLocks.class);
+
+	/**
+	 * How long a lock must have been held before its holder opens a subscription, which
+	 * delivers the releases of all locks in the cluster.
+	 */
+	static final Duration BRIEF_HOLD = Duration.ofMillis(50);
 
 	private final String name;
 
@@ -264,6 +271,8 @@ final class LockQueue {
 
 		private @Nullable HeldLock lock;
 
+		private long heldSince;
+
 		/**
 		 * The change feed position of the last listing, kept until this turn starts
 		 * following the change feed from that position.
@@ -376,7 +385,8 @@ final class LockQueue {
 		@Override
 		public void followIfHeld() {
 			FeedCursor cursor = this.unfollowed;
-			if (this.state == State.HELD && cursor != null) {
+			if (this.state == State.HELD && cursor != null
+					&& LockQueue.this.lockCalls.nanoTime() - this.heldSince >= BRIEF_HOLD.toNanos()) {
 				this.unfollowed = null;
 				if (!this.feed.follow(cursor)) {
 					checkTicket();
@@ -457,7 +467,7 @@ final class LockQueue {
 
 		@Override
 		public boolean isFollowing() {
-			return (isWaiting() && this.unfollowed == null) || this.state == State.HELD;
+			return (isWaiting() || this.state == State.HELD) && this.unfollowed == null;
 		}
 
 		private boolean isWaiting() {
@@ -514,6 +524,7 @@ final class LockQueue {
 			HeldLock offered = new HeldLock(LockQueue.this.lockCalls, this.lease, this.key,
 					oldest().getCreateRevision(), period, this::release, this::giveUp, LockQueue.this.owner);
 			LockQueue.this.statistics.held.incrementAndGet();
+			this.heldSince = LockQueue.this.lockCalls.nanoTime();
 			if (waiter.result.complete(offered)) {
 				this.state = State.HELD;
 				this.lock = offered;

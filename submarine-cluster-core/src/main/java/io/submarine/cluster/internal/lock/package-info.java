@@ -21,8 +21,9 @@
  * again.</li>
  * <li>Return a {@code HeldLock} to the caller, provided that the lease was renewed
  * recently enough.</li>
- * <li>Starting with the next lease renewal, watch the change feed for the deletion of the
- * holder's own ticket. If that ticket is deleted, treat the lease as lost.</li>
+ * <li>Starting with the first lease renewal after a brief hold, watch the change feed for
+ * the deletion of the holder's own ticket. If that ticket is deleted, treat the lease as
+ * lost.</li>
  * <li>Delete the ticket when the lock is closed or no caller is waiting anymore. This
  * takes one Raft log entry.</li>
  * </ol>

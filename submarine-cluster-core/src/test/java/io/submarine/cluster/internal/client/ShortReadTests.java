@@ -71,7 +71,7 @@ class ShortReadTests {
 	@Test
 	void readTakesOneRequestToTheLeaderAndOneToAFollower() {
 		assertThat(read()).isCompleted();
-		assertThat(this.sent).containsExactly("term", "short");
+		assertThat(this.sent).containsExactly("short", "term");
 		assertThat(this.follower).isNotSameAs(this.servers.leader());
 	}
 
@@ -86,7 +86,7 @@ class ShortReadTests {
 		assertThat(later).noneMatch(CompletableFuture::isDone);
 		deliverTerm();
 		assertThat(later).allMatch(CompletableFuture::isDone);
-		assertThat(this.sent).containsExactly("term", "short", "short", "short", "short", "term");
+		assertThat(this.sent).containsExactly("short", "term", "short", "short", "short", "term");
 	}
 
 	@Test
@@ -94,7 +94,7 @@ class ShortReadTests {
 		this.follower.votedTerm = this.servers.term() + 1;
 		assertThat(read()).isCompleted();
 		assertThat(read()).isCompleted();
-		assertThat(this.sent).containsExactly("term", "short", "ordinary", "ordinary");
+		assertThat(this.sent).containsExactly("short", "term", "ordinary", "ordinary");
 	}
 
 	@Test

@@ -347,11 +347,13 @@ class TicketLocksTests {
 	@ParameterizedTest
 	@ValueSource(strings = { "at once", "while it follows the feed", "in a gap of the feed" })
 	void holderIsNotifiedOfTheLossWhenItsLockEntryIsDeleted(String when) {
-		// The clocks are frozen, so the lock cannot be lost through a timeout.
-		ClusterLock lock = new TicketLocks(callsWith(() -> 0, () -> 0), () -> "holder", Duration.ofSeconds(1),
+		// The clocks almost stand still, so the lock cannot be lost through a timeout.
+		AtomicLong nanos = new AtomicLong();
+		ClusterLock lock = new TicketLocks(callsWith(nanos::get, () -> 0), () -> "holder", Duration.ofSeconds(1),
 				(event) -> {
 				})
 			.acquire("x");
+		nanos.set(LockQueue.BRIEF_HOLD.toNanos());
 		CompletableFuture<Void> told = new CompletableFuture<>();
 		lock.onLost(() -> told.complete(null));
 		if (when.startsWith("while")) {
@@ -420,6 +422,23 @@ class TicketLocksTests {
 		assertThat(first).succeedsWithin(LONG);
 		assertThat(queue("x")).containsExactly("a", "b");
 		assertThat(second).isNotDone();
+	}
+
+	@Test
+	void lockThatWasAcquiredJustBeforeARenewalOpensNoSubscription() {
+		Duration renewal = Duration.ofMinutes(10);
+		try (SteppedLocks cluster = new SteppedLocks()) {
+			TicketLocks locks = cluster.newInstance("a");
+			locks.acquire("x").close();
+			cluster.advance(renewal.minusMillis(1));
+			ClusterLock lock = locks.acquire("x");
+			cluster.advance(Duration.ofMillis(1));
+			locks.acquire("y").close();
+			assertThat(cluster.client.openFeeds()).isZero();
+			cluster.advance(renewal);
+			await().until(() -> cluster.client.openFeeds() == 1);
+			assertThat(lock.isHeld()).isTrue();
+		}
 	}
 
 	@Test

@@ -6,6 +6,7 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
+import java.util.Optional;
 import java.util.stream.Stream;
 
 import io.submarine.cluster.benchmark.client.Json;
@@ -19,6 +20,8 @@ import io.submarine.cluster.benchmark.client.Json;
 public final class Features {
 
 	private static final int QUICK_WARM_UP_TURNS = 20;
+
+	private static final int QUICK_WARM_UP_CALLS = 2_000;
 
 	private final FeatureOptions options;
 
@@ -117,12 +120,7 @@ public final class Features {
 
 	private void warmUp(Line line, List<Contestant> running) {
 		if (!this.options.optimizing()) {
-			// A slow machine needs several turns even for the quick compiler.
-			int turns = QUICK_WARM_UP_TURNS;
-			while (line.run(2 * this.options.millis, running).filter(CompilerProgress::isBusy).isPresent()
-					&& turns > 1) {
-				turns--;
-			}
+			warmUpQuickly(line, running);
 			return;
 		}
 		CompilerProgress progress = new CompilerProgress();
@@ -136,6 +134,21 @@ public final class Features {
 			line.run(CompilerProgress.TURN_MILLIS, running).ifPresent(progress::add);
 		}
 		System.err.printf(Locale.ROOT, "Warmed up for %.0f s: %s%n", (System.nanoTime() - start) / 1e9, line);
+	}
+
+	/**
+	 * A slow machine needs several turns even for the quick compiler. That compiler also
+	 * looks idle while too few calls have been made to trigger it.
+	 */
+	private void warmUpQuickly(Line line, List<Contestant> running) {
+		long missingCalls = this.options.main ? QUICK_WARM_UP_CALLS : 0;
+		for (int i = 0; i < QUICK_WARM_UP_TURNS; i++) {
+			Optional<Turn> turn = line.run(2 * this.options.millis, running);
+			missingCalls -= turn.map(Turn::calls).orElse(0L);
+			if (missingCalls <= 0 && turn.filter(CompilerProgress::isBusy).isEmpty()) {
+				return;
+			}
+		}
 	}
 
 	private void print() {
