@@ -49,6 +49,14 @@ final class SharedFeed {
 	 */
 	private static final long NEAR = 1000;
 
+	/**
+	 * The average time between two streams to a remote server. Each stream is canceled in
+	 * the end, and a server closes a connection that cancels 500 streams in ten seconds.
+	 */
+	private static final long PACE = Duration.ofMillis(40).toNanos();
+
+	private static final long BURST = 100 * PACE;
+
 	private static final long RETRY = Duration.ofSeconds(1).toNanos();
 
 	private final ClientThread thread;
@@ -76,6 +84,9 @@ final class SharedFeed {
 	/** Whether a reader has been closed since the live stream was opened. */
 	private boolean shrunk;
 
+	/** The time until which the streams that were opened so far use up the pace. */
+	private long pacedUntil;
+
 	private @Nullable LinkException stopped;
 
 	/** The weight of the chunks in the queues of all readers. */
@@ -95,6 +106,7 @@ final class SharedFeed {
 		this.onWanted = onWanted;
 		this.isServerLocal = isServerLocal;
 		this.streams = streams;
+		this.pacedUntil = thread.nanoTime();
 	}
 
 	StreamCall add(FeedRequest request, boolean singleKey, StreamReceiver<FeedChunk> receiver) {
@@ -178,6 +190,11 @@ final class SharedFeed {
 	private synchronized void regroup(List<FeedReader> served) {
 		Boolean local = this.isServerLocal.get();
 		if (local == null || this.readers.isEmpty() || this.stopped != null) {
+			return;
+		}
+		long pause = this.pacedUntil - BURST - this.thread.nanoTime();
+		if (pause > 0 && !local) {
+			plan(pause);
 			return;
 		}
 		// Wait for the first chunk before reopening. Otherwise, a series of new readers
@@ -296,6 +313,10 @@ final class SharedFeed {
 		group.local = local;
 		group.answered = false;
 		receiver.call.request(1);
+		if (!local) {
+			long now = this.thread.nanoTime();
+			this.pacedUntil = now + Math.max(0, this.pacedUntil - now) + PACE;
+		}
 	}
 
 	private void close(FeedGroup group) {
