@@ -46,7 +46,7 @@
 				</exclusion>
 			</exclusions>
 		</dependency>
-		<!-- With TLS, ZooKeeper uses Netty and asks for these classes. The version is that of jetcd's Netty. -->
+		<!-- With TLS, ZooKeeper uses Netty and asks for these classes. The version matches jetcd's Netty. -->
 		<dependency>
 			<groupId>io.netty</groupId>
 			<artifactId>netty-transport-classes-epoll</artifactId>

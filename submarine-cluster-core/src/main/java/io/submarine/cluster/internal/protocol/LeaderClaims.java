@@ -11,10 +11,10 @@ public final class LeaderClaims {
 
 	/**
 	 * Returns whether the commit index of the claim includes every write that was
-	 * committed before a read began. Terms never decrease, so neither server had then
+	 * committed before a read started. Terms never decrease, so neither server had then
 	 * voted in a later term, and the third voter cannot win an election alone.
-	 * @param claim what the leader knew at any time after the read began
-	 * @param stated the term that another server had at any time after the read began
+	 * @param claim what the leader knew at any time after the read started
+	 * @param stated the term that another server had at any time after the read started
 	 * @return whether the read is linearizable
 	 */
 	public static boolean isConfirmed(LeaderClaim claim, FollowerTerm stated) {

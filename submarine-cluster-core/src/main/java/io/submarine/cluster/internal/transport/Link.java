@@ -308,7 +308,7 @@ public final class Link {
 	}
 
 	/**
-	 * Runs a task on the event loop after a delay, or at once if the event loop has shut
+	 * Runs a task on the event loop after a delay, or immediately if the event loop has shut
 	 * down.
 	 * @param task the task
 	 * @param nanos the delay
@@ -322,7 +322,7 @@ public final class Link {
 		}
 	}
 
-	/** Queues a task on the event loop, or runs it at once if that has shut down. */
+	/** Queues a task on the event loop, or runs it immediately if that has shut down. */
 	void later(Runnable task) {
 		if (!tryExecute(task)) {
 			task.run();

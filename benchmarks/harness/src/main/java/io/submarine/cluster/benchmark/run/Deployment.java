@@ -72,7 +72,7 @@ final class Deployment implements AutoCloseable {
 		this.folder = Files.createDirectories(folder);
 		this.options = options;
 		this.benchmarks = other.orElse(Path.of("")).resolve("benchmarks");
-		// A compiler thread that ends would take its CPU time into the process's total.
+		// A compiler thread that exits would take its CPU time into the process's total.
 		this.jvmOptions.add("-XX:-UseDynamicNumberOfCompilerThreads");
 		this.jvmOptions.add("-XX:TieredStopAtLevel=" + (options.optimizing() ? 4 : 1));
 	}

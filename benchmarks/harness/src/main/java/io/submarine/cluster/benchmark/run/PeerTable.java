@@ -4,7 +4,7 @@ import java.util.List;
 import java.util.function.Function;
 import java.util.stream.Collectors;
 
-/** The speed of this library divided by that of one peer, as a Markdown table. */
+/** This library's speed divided by one peer's speed, as a Markdown table. */
 final class PeerTable {
 
 	private PeerTable() {

@@ -8,7 +8,7 @@ import java.util.stream.IntStream;
 import io.submarine.cluster.ServerAddress;
 
 /**
- * A network apart from that of the machine: a namespace for each server, and one for the
+ * A network apart from the machine's network: a namespace for each server, and one for the
  * clients with a bridge that joins all. Messages from one server to another can be lost
  * in one direction alone: they are sent to a hardware address that does not exist. Needs
  * root and the {@code ip} command.

@@ -18,7 +18,7 @@ final class CommitReceiver {
 
 	private volatile CommitNotice latest = CommitNotice.getDefaultInstance();
 
-	/** The last notice that needs no further attempt. */
+	/** The last notice that does not need another attempt. */
 	private volatile CommitNotice finished = CommitNotice.getDefaultInstance();
 
 	CommitReceiver(JRaftNode node, Executor blocking) {

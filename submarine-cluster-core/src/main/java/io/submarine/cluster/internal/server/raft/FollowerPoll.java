@@ -18,7 +18,7 @@ import io.submarine.cluster.internal.support.concurrent.Loop;
 /**
  * Gets the claim of a leader confirmed by one of its two followers. It asks the faster
  * follower, and the other follower as soon as the first is slow or fails. To find out
- * which follower is faster, it asks both at once after such a delay, and at regular
+ * which follower is faster, it asks both in parallel after such a delay, and at regular
  * intervals. This class is thread-safe.
  */
 final class FollowerPoll {
@@ -27,7 +27,7 @@ final class FollowerPoll {
 
 	/**
 	 * How long the result of a comparison is used. A leader with less frequent reads
-	 * always asks both followers, and so needs no timer.
+	 * always asks both followers, and so does not need a timer.
 	 */
 	static final long COMPARISON_NANOS = TimeUnit.MILLISECONDS.toNanos(100);
 

@@ -170,7 +170,7 @@ public final class PortGuard {
 		channel.eventLoop().execute(() -> {
 			AcceptedConnection connection = this.connections.get(channel);
 			if (connection == null) {
-				// A newer connection evicted this one when it could not be closed yet.
+				// A newer connection evicted this connection when it could not be closed yet.
 				var _ = channel.close();
 				return;
 			}

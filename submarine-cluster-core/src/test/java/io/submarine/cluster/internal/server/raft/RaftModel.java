@@ -235,7 +235,7 @@ final class RaftModel {
 
 	/**
 	 * Returns whether any server can confirm a claim that the leader makes now, although
-	 * the claim lacks a write that was committed before the read began.
+	 * the claim lacks a write that was committed before the read started.
 	 */
 	private boolean oneFollowerConfirmsStaleRead(State state, int id) {
 		Server leader = state.server(id);
@@ -358,7 +358,7 @@ final class RaftModel {
 
 		/**
 		 * A claim that one follower confirms covers all entries that were committed
-		 * before the read began.
+		 * before the read started.
 		 */
 		LINEARIZABLE_SHORT_READS,
 
