@@ -30,7 +30,8 @@ import org.jspecify.annotations.Nullable;
  * linearizable query is sent to the leader, which can respond fastest, unless the client
  * is using the local server. Its first attempt is a {@link ShortRead} if a follower is
  * available for that. A query that fails or gets no timely response is retried on another
- * server.
+ * server. When a new leader is found, all pending queries start over, because they may be
+ * waiting for the old leader.
  */
 final class Reads {
 
@@ -125,6 +126,11 @@ final class Reads {
 	}
 
 	private void sendOrWait(PendingQuery read) {
+		ServerRoute leader = this.router.leader();
+		if (read.isNewLeader(leader)) {
+			read.leader = leader;
+			read.attempts = 0;
+		}
 		ServerRoute server = server(read);
 		if (server != null) {
 			read.send(server);
@@ -144,7 +150,8 @@ final class Reads {
 			return null;
 		}
 		if (read.attempts % 2 != 0) {
-			return this.router.other();
+			ServerRoute other = this.router.other();
+			return (other != read.tried) ? other : this.router.other();
 		}
 		ServerRoute used = this.router.readServer();
 		boolean preferLeader = read.leaderFirst
@@ -193,7 +200,13 @@ final class Reads {
 
 		private volatile @Nullable ShortRead shortRead;
 
+		/** The last leader that was known when an attempt was made. */
+		private volatile @Nullable ServerRoute leader;
+
+		/** The number of attempts since that leader was found. */
 		private volatile int attempts;
+
+		private volatile @Nullable ServerRoute tried;
 
 		private volatile @Nullable String problem;
 
@@ -205,7 +218,12 @@ final class Reads {
 			this.replacesCommand = replacesCommand;
 		}
 
+		boolean isNewLeader(@Nullable ServerRoute present) {
+			return present != null && present != this.leader;
+		}
+
 		void send(ServerRoute server) {
+			this.tried = server;
 			Attempt attempt = new Attempt(this, server, this.attempts + 1, this.thread.nanoTime());
 			this.attempts = attempt.number;
 			this.latest.set(attempt);
@@ -250,7 +268,15 @@ final class Reads {
 				first.check(now);
 			}
 			Attempt present = this.latest.get();
-			if (present != null && now - present.sentAt > FIRST_TIMEOUT_NANOS << Math.min(present.number - 1, 10)) {
+			if (present == null) {
+				return;
+			}
+			if (isNewLeader(Reads.this.router.leader())) {
+				if (this.latest.compareAndSet(present, null)) {
+					sendOrWait(this);
+				}
+			}
+			else if (now - present.sentAt > FIRST_TIMEOUT_NANOS << Math.min(present.number - 1, 10)) {
 				retry(present, this.problem, null);
 			}
 		}
