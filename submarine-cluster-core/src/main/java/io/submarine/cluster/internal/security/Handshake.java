@@ -108,8 +108,8 @@ final class Handshake {
 	 */
 	static final class Greeting {
 
-		static final String OTHER_MODE = "does not use shared secret authentication as this instance does (all instances must use "
-				+ "the same submarine.cluster.security.mode)";
+		static final String OTHER_MODE = "does not use shared secret authentication as this instance does (either it "
+				+ "is another program, such as an HTTP client, or it has another submarine.cluster.security.mode)";
 
 		private static final byte[] MAGIC = { 'S', 'm', 'C', 1 };
 

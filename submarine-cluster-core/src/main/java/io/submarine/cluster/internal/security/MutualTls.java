@@ -152,7 +152,8 @@ public final class MutualTls implements ConnectionSecurity {
 				return "the peer's certificate is not valid yet";
 			}
 			if (cause instanceof CertPathBuilderException || cause instanceof CertPathValidatorException) {
-				found = "the peer's certificate was not issued by a certificate authority that this instance trusts";
+				found = "the peer's certificate was not issued by a certificate authority that this instance trusts, "
+						+ "or the peer uses a shared secret instead of certificates";
 			}
 			else if (cause instanceof CertificateException) {
 				found = "the peer's certificate does not match the expected host name or is otherwise not valid "

@@ -5,6 +5,7 @@ import java.util.HashMap;
 import java.util.Map;
 import java.util.concurrent.TimeUnit;
 import java.util.function.LongSupplier;
+import java.util.stream.IntStream;
 
 import io.submarine.cluster.internal.support.concurrent.Clock;
 import io.submarine.cluster.internal.support.concurrent.LogLimiter;
@@ -12,10 +13,10 @@ import org.slf4j.Logger;
 
 /**
  * A rate-limited logger for warnings about failures that remote peers can trigger
- * arbitrarily often. At most one warning is logged per minute, and an identical warning
- * is not logged again for as long as it keeps recurring. The warnings are compared by
- * their text, so use a {@link LogLimiter} instead if the text is expensive to build. This
- * class is thread-safe.
+ * arbitrarily often. By default, one warning is logged per minute, and an identical
+ * warning is not logged again for as long as it keeps recurring. The warnings are
+ * compared by their text, so use a {@link LogLimiter} instead if the text is expensive to
+ * build. This class is thread-safe.
  */
 public final class RateLimitedLog {
 
@@ -29,11 +30,13 @@ public final class RateLimitedLog {
 
 	private final Logger log;
 
+	private final int perMinute;
+
 	private final LongSupplier clock;
 
 	/**
 	 * The time of the last occurrence of each logged message. The map stays small because
-	 * at most one entry is added per minute.
+	 * only a few entries are added per minute.
 	 */
 	private final Map<String, Long> lastOccurrences = new HashMap<>();
 
@@ -46,10 +49,21 @@ public final class RateLimitedLog {
 	 * @param log the logger to which the warnings are written
 	 */
 	public RateLimitedLog(Logger log) {
-		this(log, Clock.SYSTEM::nanoTime);
+		this(log, 1);
 	}
 
-	RateLimitedLog(Logger log, LongSupplier clock) {
+	/**
+	 * Creates a rate-limited log for a category with several causes, which must not hide
+	 * each other.
+	 * @param log the logger to which the warnings are written
+	 * @param perMinute the maximum number of different warnings per minute
+	 */
+	public RateLimitedLog(Logger log, int perMinute) {
+		this(log, perMinute, Clock.SYSTEM::nanoTime);
+	}
+
+	RateLimitedLog(Logger log, int perMinute, LongSupplier clock) {
+		this.perMinute = perMinute;
 		this.log = log;
 		this.clock = clock;
 	}
@@ -65,7 +79,8 @@ public final class RateLimitedLog {
 		synchronized (this) {
 			long now = this.clock.getAsLong();
 			this.lastOccurrences.values().removeIf((occurred) -> now - occurred > PAUSE_NANOS);
-			if (this.lastOccurrences.replace(message, now) != null || !this.limiter.atMostEvery(INTERVAL, now)) {
+			if (this.lastOccurrences.replace(message, now) != null || IntStream.range(0, this.perMinute)
+				.noneMatch((slot) -> this.limiter.atMostEvery(INTERVAL, now, slot))) {
 				this.suppressed++;
 				return;
 			}

@@ -308,8 +308,8 @@ public final class Link {
 	}
 
 	/**
-	 * Runs a task on the event loop after a delay, or immediately if the event loop has shut
-	 * down.
+	 * Runs a task on the event loop after a delay, or immediately if the event loop has
+	 * shut down.
 	 * @param task the task
 	 * @param nanos the delay
 	 */

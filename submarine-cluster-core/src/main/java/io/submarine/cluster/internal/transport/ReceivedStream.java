@@ -25,8 +25,9 @@ import io.submarine.cluster.internal.transport.guard.PortLimits;
 
 /**
  * The client's side of a {@link ServedStream}. The server runs ahead of the receiver by
- * {@link FrameType#WINDOW_BYTES}, so a small part does not need a message from the client. The
- * receiver is called only on the event loop, and never from within {@link #request}.
+ * {@link FrameType#WINDOW_BYTES}, so a small part does not need a message from the
+ * client. The receiver is called only on the event loop, and never from within
+ * {@link #request}.
  *
  * @param <P> the type of a part
  */

@@ -1,5 +1,6 @@
 package io.submarine.cluster.internal.support;
 
+import java.util.List;
 import java.util.concurrent.TimeUnit;
 
 import org.junit.jupiter.api.Test;
@@ -16,7 +17,7 @@ class RateLimitedLogTests {
 
 	private long seconds;
 
-	private final RateLimitedLog log = new RateLimitedLog(LoggerFactory.getLogger(RateLimitedLogTests.class),
+	private final RateLimitedLog log = new RateLimitedLog(LoggerFactory.getLogger(RateLimitedLogTests.class), 1,
 			() -> TimeUnit.SECONDS.toNanos(this.seconds));
 
 	@Test
@@ -42,6 +43,13 @@ class RateLimitedLogTests {
 			this.log.warn("failure of " + this.seconds);
 		}
 		assertThat(output.getOut().lines()).filteredOn((line) -> line.contains("failure of")).hasSize(3);
+	}
+
+	@Test
+	void higherLimitLetsSeveralCausesThrough(CapturedOutput output) {
+		RateLimitedLog several = new RateLimitedLog(LoggerFactory.getLogger(RateLimitedLogTests.class), 2, () -> 0);
+		List.of("failure of a", "failure of a", "failure of b", "failure of c").forEach(several::warn);
+		assertThat(output).containsOnlyOnce("failure of a").contains("failure of b").doesNotContain("failure of c");
 	}
 
 }

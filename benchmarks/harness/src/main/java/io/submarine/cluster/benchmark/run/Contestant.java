@@ -127,7 +127,8 @@ final class Contestant implements AutoCloseable {
 
 	private void beginTrial(Line line) {
 		endTrial();
-		// The start of another system can have starved these servers, and caused an election.
+		// The start of another system can have starved these servers, and caused an
+		// election.
 		if (!this.deployment.callsFollowers()) {
 			this.deployment.settle();
 		}

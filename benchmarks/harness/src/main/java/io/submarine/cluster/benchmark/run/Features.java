@@ -13,9 +13,9 @@ import io.submarine.cluster.benchmark.client.Json;
 
 /**
  * Measures every feature through every interface, beside its peers. Each of this
- * library's systems has a separate <em>pass</em>, in which it takes turns with its
- * peers and with the other checkout. Systems that are not compared with each other thus
- * do not compete for memory and CPU time.
+ * library's systems has a separate <em>pass</em>, in which it takes turns with its peers
+ * and with the other checkout. Systems that are not compared with each other thus do not
+ * compete for memory and CPU time.
  */
 public final class Features {
 

@@ -8,8 +8,8 @@ import java.nio.file.Path;
 import java.util.function.BiConsumer;
 
 /**
- * The file through which a {@link RegisterMain} reports to the test, which does not need a
- * network between them. Writes are not buffered, so a killed process loses at most the
+ * The file through which a {@link RegisterMain} reports to the test, which does not need
+ * a network between them. Writes are not buffered, so a killed process loses at most the
  * line that it was writing.
  */
 final class Journal implements AutoCloseable {

@@ -8,10 +8,10 @@ import java.util.stream.IntStream;
 import io.submarine.cluster.ServerAddress;
 
 /**
- * A network apart from the machine's network: a namespace for each server, and one for the
- * clients with a bridge that joins all. Messages from one server to another can be lost
- * in one direction alone: they are sent to a hardware address that does not exist. Needs
- * root and the {@code ip} command.
+ * A network apart from the machine's network: a namespace for each server, and one for
+ * the clients with a bridge that joins all. Messages from one server to another can be
+ * lost in one direction alone: they are sent to a hardware address that does not exist.
+ * Needs root and the {@code ip} command.
  *
  * @param name what the names of the namespaces begin with
  * @param hosts the number of namespaces for servers, which can also hold clients that are

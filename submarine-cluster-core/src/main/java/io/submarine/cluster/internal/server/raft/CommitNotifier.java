@@ -40,8 +40,8 @@ public final class CommitNotifier {
 
 	/**
 	 * Records that a log entry that this server has proposed is committed. The term must
-	 * be the entry's term. The notice then remains true if this server is replaced as
-	 * the leader before it is sent.
+	 * be the entry's term. The notice then remains true if this server is replaced as the
+	 * leader before it is sent.
 	 */
 	public synchronized void committed(long term, long index) {
 		this.term = term;

@@ -151,7 +151,8 @@ final class FrameDecoder extends ChannelInboundHandlerAdapter {
 		}
 		if (type != FrameType.GREETING || length < 0 || length > GREETING_BYTES) {
 			throw DisconnectException
-				.violation("does not use the protocol of the cluster port, or has another security mode");
+				.violation("does not use the protocol of the cluster port (either it is another program, such as an "
+						+ "HTTP client, or it has another submarine.cluster.security.mode)");
 		}
 	}
 

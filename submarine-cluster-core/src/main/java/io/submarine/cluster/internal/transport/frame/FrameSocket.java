@@ -188,7 +188,9 @@ public final class FrameSocket extends ChannelInboundHandlerAdapter {
 		var _ = this.channel.writeAndFlush(new Batch(List.of(frame)));
 	}
 
-	/** Sends the queued frames that the connection can take immediately, and closes it. */
+	/**
+	 * Sends the queued frames that the connection can take immediately, and closes it.
+	 */
 	public void close() {
 		flush();
 		close(null);

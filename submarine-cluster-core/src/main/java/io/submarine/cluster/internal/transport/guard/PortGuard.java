@@ -47,6 +47,9 @@ public final class PortGuard {
 
 	private static final Logger log = Loggers.get(PortGuard.class);
 
+	/** More than one, so that a stray request does not hide a misconfigured instance. */
+	private static final int WARNINGS_PER_MINUTE = 5;
+
 	private final PortLimits limits;
 
 	private final Duration silence;
@@ -170,7 +173,8 @@ public final class PortGuard {
 		channel.eventLoop().execute(() -> {
 			AcceptedConnection connection = this.connections.get(channel);
 			if (connection == null) {
-				// A newer connection evicted this connection when it could not be closed yet.
+				// A newer connection evicted this connection when it could not be closed
+				// yet.
 				var _ = channel.close();
 				return;
 			}
@@ -247,7 +251,7 @@ public final class PortGuard {
 	 */
 	void count(ConnectionRefusal refusal, AcceptedConnection connection, String reason) {
 		this.refused.merge(refusal, 1L, Long::sum);
-		this.logs.computeIfAbsent(refusal, (key) -> new RateLimitedLog(log))
+		this.logs.computeIfAbsent(refusal, (key) -> new RateLimitedLog(log, WARNINGS_PER_MINUTE))
 			.warn("Closed a connection from %s to the cluster port because %s"
 				.formatted(connection.remote().getAddress().getHostAddress(), reason));
 	}
