@@ -86,8 +86,10 @@ class SharedFeedTests {
 	void newReadersStayBelowTheCancellationLimitOfTheConnection() {
 		start(false, 10_000);
 		for (int i = 0; i < 1000; i++) {
-			new Reader(now("k/" + i), true);
-			put("k/" + i, "v");
+			// No key is a prefix of another, so each reader changes the filter.
+			String key = "k/%04d".formatted(i);
+			new Reader(now(key), true);
+			put(key, "v");
 			this.time.advance(PortLimits.WINDOW.dividedBy(1000));
 		}
 		assertThat(this.server.requests).hasSizeLessThan(PortLimits.CANCELLATIONS_PER_WINDOW);
