@@ -194,6 +194,15 @@ final class ReadIndexBatcher {
 		}
 	}
 
+	/** Retries the round in flight without waiting any longer for its response. */
+	synchronized void repeatRound() {
+		List<PendingRead> lost = this.round;
+		if (lost != null) {
+			this.round = null;
+			repeat(lost);
+		}
+	}
+
 	synchronized long answers() {
 		return this.answers;
 	}
@@ -211,10 +220,8 @@ final class ReadIndexBatcher {
 	void expire(long nowNanos, long extensionNanos) {
 		List<PendingRead> late;
 		synchronized (this) {
-			List<PendingRead> lost = this.round;
-			if (lost != null && nowNanos - this.roundStart > this.timeoutNanos + extensionNanos) {
-				this.round = null;
-				repeat(lost);
+			if (nowNanos - this.roundStart > this.timeoutNanos + extensionNanos) {
+				repeatRound();
 			}
 			Stream<PendingRead> inFlight = (this.round != null) ? this.round.stream() : Stream.empty();
 			late = Stream.concat(inFlight, this.waiting.stream()).filter((read) -> read.isLate(nowNanos)).toList();

@@ -313,6 +313,14 @@ public final class StateReader {
 		this.feeds.refuseAll(refusal);
 	}
 
+	/**
+	 * Handles a new Raft leader, which can be this server. A request to a frozen leader
+	 * would otherwise hold up all reads until it times out.
+	 */
+	public void leaderFound() {
+		this.reads.repeatRound();
+	}
+
 	public void leadershipLost(Refusal refusal) {
 		this.confirmations.refuseAll(refusal);
 	}

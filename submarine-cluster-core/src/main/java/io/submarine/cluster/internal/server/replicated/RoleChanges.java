@@ -72,6 +72,7 @@ final class RoleChanges {
 			this.configurer.configure();
 			this.parts.status().becameLeader(term);
 			this.parts.reader().advanced();
+			this.parts.reader().leaderFound();
 		}
 	}
 
@@ -90,6 +91,7 @@ final class RoleChanges {
 	void startedFollowing(PeerId leader, long term) {
 		this.parts.status().follows(leader, term);
 		this.parts.transfer().succeeded();
+		this.parts.reader().leaderFound();
 		catchUp();
 	}
 

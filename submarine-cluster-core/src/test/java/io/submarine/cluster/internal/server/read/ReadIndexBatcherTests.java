@@ -93,6 +93,18 @@ class ReadIndexBatcherTests {
 	}
 
 	@Test
+	void repeatedRoundReleasesTheReadsBehindAnUnansweredRequest() {
+		read("a");
+		read("b");
+		this.reads.repeatRound();
+		this.retries.remove().run();
+		answer(1, 100);
+		assertThat(this.outcomes).containsExactly("a", "b");
+		answer(0, 100);
+		assertThat(this.outcomes).containsExactly("a", "b");
+	}
+
+	@Test
 	void readWaitsUntilTheIndexIsApplied() {
 		read("a");
 		answer(0, 101);
