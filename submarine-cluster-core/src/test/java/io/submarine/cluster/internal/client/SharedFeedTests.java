@@ -87,7 +87,7 @@ class SharedFeedTests {
 		start(false, 10_000);
 		for (int i = 0; i < 1000; i++) {
 			// No key is a prefix of another, so each reader changes the filter.
-			String key = "k/%04d".formatted(i);
+			String key = "k/" + (1000 + i);
 			new Reader(now(key), true);
 			put(key, "v");
 			this.time.advance(PortLimits.WINDOW.dividedBy(1000));
