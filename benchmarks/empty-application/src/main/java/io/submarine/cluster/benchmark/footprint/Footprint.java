@@ -67,15 +67,15 @@ public final class Footprint {
 
 	private void run(Map<String, String> options) throws IOException, InterruptedException {
 		for (String name : List.of("none", "unused", "used", "redis", "hazelcast")) {
-			String classPath = Files.readString(this.home.resolve("class-path-" + name + ".txt")).strip();
-			List<Path> jars = Stream.of(classPath.split(File.pathSeparator)).map(Path::of).toList();
+			List<Path> jars = classPath(this.home, name);
 			this.variants.add(new Variant(name, name, jars, new ArrayList<>()));
 			if (name.equals("used")) {
 				this.variants.add(new Variant("tenants", "used,tenants", jars, new ArrayList<>()));
 			}
 			String other = options.get("--other");
 			if (other != null && name.endsWith("used")) {
-				this.variants.add(new Variant("other-" + name, name, withLibraryOf(other, jars), new ArrayList<>()));
+				Path target = Path.of(other, "benchmarks", "empty-application", "target");
+				this.variants.add(new Variant("other-" + name, name, classPath(target, name), new ArrayList<>()));
 			}
 		}
 		Process redis = new ProcessBuilder("redis-server", "--bind", "127.0.0.1", "--port",
@@ -101,13 +101,9 @@ public final class Footprint {
 		print();
 	}
 
-	private static List<Path> withLibraryOf(String checkout, List<Path> jars) throws IOException {
-		List<Path> replaced = new ArrayList<>(jars);
-		for (String module : List.of("submarine-cluster-core", "submarine-cluster-autoconfigure")) {
-			Path other = mainJar(Path.of(checkout, module, "target"));
-			replaced.replaceAll((jar) -> jar.getFileName().toString().startsWith(module) ? other : jar);
-		}
-		return replaced;
+	private static List<Path> classPath(Path target, String variant) throws IOException {
+		String classPath = Files.readString(target.resolve("class-path-" + variant + ".txt")).strip();
+		return Stream.of(classPath.split(File.pathSeparator)).map(Path::of).toList();
 	}
 
 	private static Path mainJar(Path directory) throws IOException {
