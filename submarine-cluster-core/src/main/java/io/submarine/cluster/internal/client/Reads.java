@@ -39,7 +39,7 @@ final class Reads {
 	 * How long the first attempt waits for a response before the query is retried. The
 	 * wait doubles with each further attempt.
 	 */
-	private static final long FIRST_TIMEOUT_NANOS = Duration.ofMillis(500).toNanos();
+	static final long FIRST_TIMEOUT_NANOS = Duration.ofMillis(500).toNanos();
 
 	private final boolean localWithoutQuorum;
 

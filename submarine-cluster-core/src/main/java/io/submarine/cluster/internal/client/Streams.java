@@ -92,6 +92,13 @@ final class Streams {
 
 	StreamCall scan(ScanRequest request, StreamReceiver<ScanPage> receiver) {
 		Scan scan = new Scan(this, request, receiver);
+		// The regular status requests would notice a frozen server only after the scan
+		// has timed out.
+		this.thread.schedule(() -> {
+			if (scan.mayResume() && this.open.contains(scan)) {
+				this.router.verify();
+			}
+		}, Reads.FIRST_TIMEOUT_NANOS);
 		this.thread.schedule(() -> {
 			if (scan.mayResume()) {
 				LinkException last = this.waitingScans.contains(scan)

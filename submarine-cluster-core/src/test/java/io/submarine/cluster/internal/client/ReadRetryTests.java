@@ -12,11 +12,13 @@ import org.junit.jupiter.api.Test;
 import io.submarine.cluster.internal.protocol.Get;
 import io.submarine.cluster.internal.protocol.Query;
 import io.submarine.cluster.internal.protocol.QueryReply;
+import io.submarine.cluster.internal.protocol.ScanRequest;
 import io.submarine.cluster.internal.support.concurrent.SimulatedScheduler;
+import io.submarine.cluster.internal.transport.StreamInbox;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-/** Tests how long reads wait while the leader does not respond. */
+/** Tests how long reads wait while a server does not respond. */
 class ReadRetryTests {
 
 	private static final Query GET = Query.newBuilder().setGet(Get.newBuilder().setKey("k")).build();
@@ -63,6 +65,20 @@ class ReadRetryTests {
 		this.servers.elect(1);
 		this.time.advance(Duration.ofMillis(1500));
 		assertThat(reads).allSatisfy((read) -> assertThat(read).isCompleted());
+	}
+
+	@Test
+	void scanLeavesAFrozenServerLongBeforeItsTimeout() {
+		this.client.scan(ScanRequest.getDefaultInstance(), new StreamInbox<>());
+		this.time.advance(Duration.ofMillis(1));
+		ScriptedServer frozen = scanned().getFirst();
+		this.servers.script((server, request) -> (server == frozen) ? Fault.SILENT : Fault.NONE);
+		this.time.advance(Duration.ofSeconds(2));
+		assertThat(scanned()).hasSize(2);
+	}
+
+	private List<ScriptedServer> scanned() {
+		return this.servers.addresses().stream().map(this.servers::server).filter((server) -> server.scanned).toList();
 	}
 
 	private CompletableFuture<QueryReply> read() {

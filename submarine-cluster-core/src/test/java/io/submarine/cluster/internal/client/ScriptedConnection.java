@@ -126,6 +126,9 @@ final class ScriptedConnection implements Connection {
 
 	@Override
 	public StreamCall scan(ScanRequest request, StreamReceiver<ScanPage> receiver) {
+		if (this.server != null) {
+			this.server.scanned = true;
+		}
 		return track(ScriptedStream.scan(this.server, request, receiver));
 	}
 

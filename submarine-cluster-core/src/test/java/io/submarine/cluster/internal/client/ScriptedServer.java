@@ -70,6 +70,9 @@ final class ScriptedServer {
 	/** Whether every stream fails as soon as it is opened. */
 	volatile boolean refusesStreams;
 
+	/** Whether a client has opened a scan on this server. */
+	volatile boolean scanned;
+
 	/**
 	 * Whether the server includes the leader's address in rejections and in its status.
 	 */

@@ -8,7 +8,7 @@ import io.submarine.cluster.internal.protocol.LinkException;
 import io.submarine.cluster.internal.protocol.StreamReceiver;
 
 /** Records the parts of a stream and its end. */
-class StreamInbox<P> implements StreamReceiver<P> {
+public class StreamInbox<P> implements StreamReceiver<P> {
 
 	final List<P> parts = new CopyOnWriteArrayList<>();
 

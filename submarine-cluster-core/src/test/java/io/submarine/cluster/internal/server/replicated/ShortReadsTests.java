@@ -174,14 +174,31 @@ class ShortReadsTests {
 		assertThat(this.cluster.servers()).filteredOn((server) -> confirms(server, before))
 			.containsExactlyInAnyOrderElementsOf(this.followers);
 
-		this.followers.forEach((server) -> JRaftNodes.loseLeader(server.currentNode(), Duration.ofMillis(400)));
-		eventually().until(() -> this.followers.stream()
-			.anyMatch((server) -> TestClient.await(TestClient.of(server).submit(TestClient.put("k", "new")))
-				.hasCommand()));
+		replaceLeader();
 		CallReply stale = TestClient.of(this.leader).call(shortRead());
 		assertThat(stale.getQuery().getGet().getEntry().getValue().toStringUtf8()).isEqualTo("old");
 		assertThat(stale.hasClaim()).isTrue();
 		assertThat(this.cluster.servers()).noneMatch((server) -> confirms(server, stale.getClaim()));
+	}
+
+	/** One follower becomes the leader, and the other one starts to follow it. */
+	@Test
+	void readsThatWaitForAFrozenLeaderContinueAsSoonAsItIsReplaced() {
+		this.cluster.links().isolate(this.leader.address());
+		List<CompletableFuture<CallReply>> reads = this.followers.stream()
+			.map((server) -> TestClient.of(server)
+				.send(TestClient.get("k", Query.Consistency.LINEARIZABLE).setTimeoutMillis(60_000)))
+			.toList();
+		replaceLeader();
+		assertThat(reads)
+			.allSatisfy((read) -> assertThat(read).succeedsWithin(Duration.ofSeconds(3)).matches(CallReply::hasQuery));
+	}
+
+	private void replaceLeader() {
+		this.followers.forEach((server) -> JRaftNodes.loseLeader(server.currentNode(), Duration.ofMillis(400)));
+		eventually().until(() -> this.followers.stream()
+			.anyMatch((server) -> TestClient.await(TestClient.of(server).submit(TestClient.put("k", "new")))
+				.hasCommand()));
 	}
 
 	private static CallRequest.Builder shortRead() {
