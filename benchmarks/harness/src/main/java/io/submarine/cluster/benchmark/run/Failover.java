@@ -6,6 +6,7 @@ import java.time.Duration;
 import java.util.HashMap;
 import java.util.Locale;
 import java.util.Map;
+import java.util.stream.DoubleStream;
 import java.util.stream.Stream;
 
 import io.submarine.cluster.benchmark.Message;
@@ -65,8 +66,8 @@ public final class Failover {
 		for (int i = 0; i < millis.length; i++) {
 			millis[i] = cluster.failOver();
 		}
-		return String.format(Locale.ROOT, "a failover takes %.0f ms (median) and at most %.0f ms",
-				Numbers.median(millis), Numbers.max(millis));
+		return String.format(Locale.ROOT, "a failover takes %.0f ms (median) and at most %.0f ms: %s",
+				Numbers.median(millis), Numbers.max(millis), DoubleStream.of(millis).mapToObj(Math::round).toList());
 	}
 
 	private static Duration processorTime(TestCluster cluster) {
