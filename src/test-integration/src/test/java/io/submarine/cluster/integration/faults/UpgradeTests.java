@@ -88,9 +88,14 @@ class UpgradeTests {
 		third.resume();
 		first.awaitLogged("runs an earlier release", INSTRUCTION);
 
-		assertThat(third.upgrade().call("count")).containsExactly("45");
-		assertThat(this.builds.start(release, with(list, CLIENT)).awaitFailure()).contains("runs a newer release",
-				INSTRUCTION);
+		third = third.upgrade();
+		assertThat(third.call("count")).containsExactly("45");
+
+		// A forgotten client cannot read the reason, so the servers log it.
+		assertThat(third.log()).doesNotContain(INSTRUCTION);
+		Instance forgotten = this.builds.start(release, with(list, CLIENT));
+		third.awaitLogged("runs an earlier release", INSTRUCTION);
+		forgotten.awaitLogged("Application startup is waiting for cluster");
 	}
 
 	private static List<String> with(List<String> properties, String further) {
