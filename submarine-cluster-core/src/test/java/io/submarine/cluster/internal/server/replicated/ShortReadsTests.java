@@ -49,10 +49,14 @@ class ShortReadsTests {
 
 	@BeforeEach
 	void start() {
-		// The long timeout keeps an isolated leader in office until the test has ended.
+		// The long timeouts keep an isolated leader in office, and the requests to it
+		// pending, until the test has ended.
 		this.cluster.customizer = (usual) -> usual.electionTimeout(Duration.ofSeconds(9))
 			.stallTimeout(Duration.ofMinutes(1))
-			.customizeNodeOptions(this.faults::install);
+			.customizeNodeOptions((options) -> {
+				this.faults.install(options);
+				options.setRpcDefaultTimeout(9_000);
+			});
 		this.cluster.bootstrap("abc");
 		this.leader = this.cluster.leader();
 		this.followers = this.cluster.followers();
