@@ -56,6 +56,11 @@ final class Annotated {
 			Trial.current().received(order);
 		}
 
+		@TaskHandler(value = "check", concurrency = Sql.TASK_THREADS)
+		void check(Order order) {
+			Trial.current().checkValue(order.withNumber(0));
+		}
+
 		/** Pauses itself, so that it does not disturb the other rows. */
 		@Scheduled(fixedDelay = 1, scheduler = "clusterScheduler")
 		@JobOptions(name = "annotated")

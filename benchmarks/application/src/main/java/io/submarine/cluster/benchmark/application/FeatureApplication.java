@@ -31,7 +31,7 @@ import org.springframework.scheduling.annotation.EnableScheduling;
 @EnableCaching
 @EnableScheduling
 @Import({ Web.class, Stomp.class, Library.class, Crowds.class, Annotated.Calls.class, Annotated.Work.class,
-		Annotated.Listener.class, Redis.class, Sql.class })
+		Annotated.Listener.class, Redis.class, Sql.class, OrderTransactions.class })
 public class FeatureApplication {
 
 	/** The profiles in which the application uses this library. */

@@ -33,7 +33,9 @@ import io.submarine.cluster.metadata.Transaction;
 import io.submarine.cluster.metadata.WatchOptions;
 import io.submarine.cluster.ratelimit.ClusterProxyManager;
 import io.submarine.cluster.task.Task;
+import io.submarine.cluster.task.Workflow;
 
+import org.springframework.beans.factory.ObjectProvider;
 import org.springframework.context.annotation.Profile;
 import org.springframework.context.event.EventListener;
 
@@ -53,11 +55,15 @@ class Library implements Workloads {
 
 	private final Annotated.Calls annotated;
 
-	Library(Cluster cluster, ClusterScheduler scheduler, ClusterProxyManager buckets, Annotated.Calls annotated) {
+	private final ObjectProvider<OrderTransactions> transactions;
+
+	Library(Cluster cluster, ClusterScheduler scheduler, ClusterProxyManager buckets, Annotated.Calls annotated,
+			ObjectProvider<OrderTransactions> transactions) {
 		this.cluster = cluster;
 		this.scheduler = scheduler;
 		this.buckets = buckets;
 		this.annotated = annotated;
+		this.transactions = transactions;
 	}
 
 	@Override
@@ -79,8 +85,15 @@ class Library implements Workloads {
 				(trial) -> subscribed(trial).delivery((order) -> events.publishAsync(new Placed(order))));
 		all.put("event annotation",
 				(trial) -> trial.blockingDelivery((order) -> events.publish(new Annotated.Shipped(order))));
-		all.put("task annotation",
-				(trial) -> trial.blockingDelivery((order) -> this.cluster.tasks().enqueue(Task.of("order", order))));
+		all.put("task annotation", (trial) -> trial.blockingDelivery(this::enqueue));
+		all.put("workflow annotation", (trial) -> trial.blockingDelivery((order) -> this.cluster.workflows()
+			.start(Workflow.of(Task.of("check", order)).then(Task.of("order", order)))));
+		this.transactions.ifAvailable((orders) -> {
+			all.put("task in transaction annotation",
+					(trial) -> trial.blockingDelivery((order) -> orders.store(order, () -> enqueue(order))));
+			all.put("event in transaction", (trial) -> subscribed(trial)
+				.blockingDelivery((order) -> orders.store(order, () -> events.publish(new Placed(order)))));
+		});
 		all.put("cache eviction annotation",
 				(trial) -> trial.blockingDelivery((order) -> this.annotated.evict(order.number())));
 		all.put("topic", this::topic);
@@ -93,6 +106,10 @@ class Library implements Workloads {
 	@EventListener(condition = "#event.leader()")
 	void onElected(LeadershipEvent event) {
 		this.electionsWon.release();
+	}
+
+	private void enqueue(Order order) {
+		this.cluster.tasks().enqueue(Task.of("order", order));
 	}
 
 	private Trial subscribed(Trial trial) {

@@ -23,8 +23,13 @@ import java.util.function.UnaryOperator;
 import javax.sql.DataSource;
 
 import com.github.kagkarlsson.scheduler.Scheduler;
+import com.github.kagkarlsson.scheduler.task.CompletionHandler.OnCompleteReplace;
+import com.github.kagkarlsson.scheduler.task.Task;
+import com.github.kagkarlsson.scheduler.task.helper.CustomTask;
 import com.github.kagkarlsson.scheduler.task.helper.OneTimeTask;
 import com.github.kagkarlsson.scheduler.task.helper.Tasks;
+import io.github.bucket4j.distributed.jdbc.PrimaryKeyMapper;
+import io.github.bucket4j.postgresql.Bucket4jPostgreSQL;
 import io.submarine.cluster.benchmark.application.FeatureApplication.Workloads;
 import io.submarine.cluster.benchmark.client.Input.Order;
 import io.submarine.cluster.benchmark.client.Json;
@@ -45,10 +50,11 @@ import org.springframework.cache.CacheManager;
 import org.springframework.context.annotation.Profile;
 import org.springframework.core.env.Environment;
 import org.springframework.jdbc.core.JdbcTemplate;
+import org.springframework.jdbc.datasource.TransactionAwareDataSourceProxy;
 
 /**
- * The peers on PostgreSQL: plain statements, {@code NOTIFY}, ShedLock and db-scheduler.
- * Spring Boot configures Spring Session JDBC.
+ * The peers on PostgreSQL: plain statements, {@code NOTIFY}, ShedLock, db-scheduler and
+ * Bucket4j. Spring Boot configures Spring Session JDBC.
  */
 @Profile("sql")
 class Sql implements Workloads, Store, Broadcast {
@@ -57,6 +63,7 @@ class Sql implements Workloads, Store, Broadcast {
 
 	private static final String SCHEMA = """
 			CREATE TABLE IF NOT EXISTS entry (key TEXT PRIMARY KEY, value TEXT NOT NULL);
+			CREATE TABLE IF NOT EXISTS bucket (id TEXT PRIMARY KEY, state BYTEA);
 			CREATE TABLE IF NOT EXISTS shedlock (
 				name TEXT PRIMARY KEY, lock_until TIMESTAMP NOT NULL, locked_at TIMESTAMP NOT NULL, locked_by TEXT NOT NULL)""";
 
@@ -72,11 +79,14 @@ class Sql implements Workloads, Store, Broadcast {
 
 	private final CacheManager caches;
 
-	Sql(DataSource dataSource, CacheManager caches, Environment environment) {
+	private final OrderTransactions transactions;
+
+	Sql(DataSource dataSource, CacheManager caches, OrderTransactions transactions, Environment environment) {
 		this.dataSource = dataSource;
 		this.jdbc = new JdbcTemplate(dataSource);
 		this.locks = new JdbcTemplateLockProvider(dataSource);
 		this.caches = caches;
+		this.transactions = transactions;
 		if (environment.matchesProfiles("caller-role")) {
 			this.jdbc.execute(SCHEMA);
 		}
@@ -88,17 +98,61 @@ class Sql implements Workloads, Store, Broadcast {
 		all.putAll(StoreWorkloads.of(this));
 		addBroadcastsTo(all, this.caches);
 		all.put("task", this::task);
+		all.put("task in transaction", this::taskInTransaction);
+		all.put("event in transaction", this::eventInTransaction);
+		all.put("workflow", this::workflow);
 		all.put("job", this::job);
+		all.put("rate limit",
+				(trial) -> RateLimits.blocking(trial,
+						Bucket4jPostgreSQL.selectForUpdateBasedBuilder(this.dataSource)
+							.primaryKeyMapper(PrimaryKeyMapper.STRING)
+							.build()));
 	}
 
 	private Operation task(Trial trial) {
-		OneTimeTask<Order> task = Tasks.oneTime("order", Order.class)
-			.execute((instance, context) -> trial.received(instance.getData()));
-		Scheduler scheduler = DbSchedulerEngine.builder(this.dataSource, task).build();
+		OneTimeTask<Order> task = reportingTask(trial);
+		Scheduler scheduler = start(trial, this.dataSource, task);
+		return trial.blockingDelivery((order) -> enqueue(scheduler, task, order));
+	}
+
+	/** The scheduler's own check for a due task would come before the commit. */
+	private Operation taskInTransaction(Trial trial) {
+		OneTimeTask<Order> task = reportingTask(trial);
+		Scheduler scheduler = start(trial, new TransactionAwareDataSourceProxy(this.dataSource), task);
+		return trial.blockingDelivery((order) -> {
+			this.transactions.store(order, () -> enqueue(scheduler, task, order));
+			scheduler.triggerCheckForDueExecutions();
+		});
+	}
+
+	private Operation workflow(Trial trial) {
+		CustomTask<Order> first = Tasks.custom("check", Order.class)
+			.execute((instance, context) -> new OnCompleteReplace<>("order", instance.getData()));
+		Scheduler scheduler = start(trial, this.dataSource, first, reportingTask(trial));
+		return trial.blockingDelivery((order) -> enqueue(scheduler, first, order));
+	}
+
+	private static OneTimeTask<Order> reportingTask(Trial trial) {
+		return Tasks.oneTime("order", Order.class).execute((instance, context) -> trial.received(instance.getData()));
+	}
+
+	private static Scheduler start(Trial trial, DataSource source, Task<?>... tasks) {
+		Scheduler scheduler = DbSchedulerEngine.builder(source, tasks).build();
 		scheduler.start();
 		trial.atEnd(scheduler::stop);
-		return trial.blockingDelivery((order) -> scheduler
-			.scheduleIfNotExists(task.instance(UUID.randomUUID().toString(), order), Instant.now()));
+		return scheduler;
+	}
+
+	private static void enqueue(Scheduler scheduler, Task<Order> task, Order order) {
+		scheduler.scheduleIfNotExists(task.instance(UUID.randomUUID().toString(), order), Instant.now());
+	}
+
+	private Operation eventInTransaction(Trial trial) {
+		if (trial.listens()) {
+			trial.atEnd(watch(trial.name(), Order.class, trial::received));
+		}
+		return trial
+			.blockingDelivery((order) -> this.transactions.store(order, () -> putWatched(trial.name(), order).join()));
 	}
 
 	private Operation job(Trial trial) {

@@ -114,7 +114,9 @@ final class Contestant implements AutoCloseable {
 		List<ProcessHandle> idle = waiting.stream().flatMap((each) -> each.deployment.handles().stream()).toList();
 		Usage before = this.deployment.usage();
 		long idleBefore = Usage.totalCpuNanos(idle);
+		Traffic trafficBefore = this.deployment.traffic();
 		List<Message> slices = call(line.row(), millis);
+		Traffic traffic = this.deployment.traffic().minus(trafficBefore);
 		long idleNanos = Math.max(Usage.totalCpuNanos(idle) - idleBefore, 0);
 		Usage used = this.deployment.usage().minus(before);
 		if (!this.deployment.callsFollowers()) {
@@ -122,10 +124,10 @@ final class Contestant implements AutoCloseable {
 		}
 		return new Turn(slices.stream().mapToLong((slice) -> slice.number("count")).sum(),
 				slices.stream().mapToLong((slice) -> slice.number("nanos")).max().orElseThrow(),
-				slices.getFirst().decimal("median"), slices.getFirst().decimal("tail"), used, idleNanos);
+				slices.getFirst().decimal("median"), slices.getFirst().decimal("tail"), used, idleNanos, traffic);
 	}
 
-	private void beginTrial(Line line) {
+	private void beginTrial(Line line) throws IOException {
 		endTrial();
 		// The start of another system can have starved these servers, and caused an
 		// election.
@@ -148,6 +150,12 @@ final class Contestant implements AutoCloseable {
 		String port = ask(this.deployment.caller(), prepare.with("listens", partner.isEmpty())).text("port");
 		partner.ifPresent(this.prepared::add);
 		partner.ifPresent((process) -> ask(process, prepare.with("listens", true).with("port", port)));
+		for (Child writer : (row.writers > 1) ? this.deployment.instances(row.writers).subList(1, row.writers)
+				: List.<Child>of()) {
+			this.prepared.add(writer);
+			ask(writer, prepare.with("name", "trial" + this.trials++).with("listens", false));
+		}
+		this.deployment.delayFlushes(row.flush);
 		// The first call creates the keys, or waits for a subscription.
 		call(row, 0);
 	}
@@ -169,7 +177,9 @@ final class Contestant implements AutoCloseable {
 	}
 
 	private List<Message> call(Row row, long millis) {
-		return ask((row.partner == Partner.CONTENDS) ? this.prepared : List.of(this.deployment.caller()),
+		return ask(
+				(row.partner == Partner.CONTENDS || row.writers > 1) ? this.prepared
+						: List.of(this.deployment.caller()),
 				Message.of("run").with("millis", millis).with("interval", row.cold ? COLD_INTERVAL.toMillis() : 0));
 	}
 

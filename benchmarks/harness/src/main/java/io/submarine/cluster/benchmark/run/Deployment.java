@@ -2,14 +2,11 @@ package io.submarine.cluster.benchmark.run;
 
 import java.io.File;
 import java.io.IOException;
+import java.io.UncheckedIOException;
 import java.net.URI;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.sql.Connection;
-import java.sql.DriverManager;
-import java.sql.ResultSet;
 import java.sql.SQLException;
-import java.sql.Statement;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -38,6 +35,11 @@ final class Deployment implements AutoCloseable {
 
 	static final Duration LIMIT = Duration.ofMinutes(10);
 
+	/** The times that are added to each round trip to PostgreSQL, and to each flush. */
+	static final Duration ROUND_TRIP = Duration.ofNanos(500_000);
+
+	static final Duration FLUSH = Duration.ofMillis(1);
+
 	private static final String PACKAGE = "io.submarine.cluster.benchmark.";
 
 	private final List<CompletableFuture<Child>> processes = new ArrayList<>();
@@ -55,7 +57,13 @@ final class Deployment implements AutoCloseable {
 
 	private String leader;
 
-	private PostgresServer postgres;
+	private DistantPostgres postgres;
+
+	private DistantPostgres.Link database;
+
+	private String system;
+
+	private String[] arguments;
 
 	private ProcessHandle postmaster;
 
@@ -144,6 +152,8 @@ final class Deployment implements AutoCloseable {
 	}
 
 	private void startApplications(String system, String... arguments) throws IOException {
+		this.system = system;
+		this.arguments = arguments;
 		this.caller = application(system, "caller", arguments);
 		this.partner = application(system, "partner", arguments);
 	}
@@ -227,16 +237,33 @@ final class Deployment implements AutoCloseable {
 		return "--spring.data.redis.port=" + port;
 	}
 
-	private String startPostgres() throws SQLException {
-		this.postgres = PostgresServer.start(true);
-		String url = this.postgres.createDatabase();
-		try (Connection connection = DriverManager.getConnection(url);
-				Statement statement = connection.createStatement();
-				ResultSet backend = statement.executeQuery("SELECT pg_backend_pid()")) {
-			backend.next();
-			this.postmaster = ProcessHandle.of(backend.getLong(1)).flatMap(ProcessHandle::parent).orElseThrow();
+	private String startPostgres() throws IOException, SQLException {
+		this.postgres = new DistantPostgres(ROUND_TRIP, FLUSH, false);
+		this.database = this.postgres.createDatabase();
+		this.postmaster = this.postgres.mainProcess();
+		return "--spring.datasource.url=" + this.database.url();
+	}
+
+	/** Changes the time that is added to each flush, if the system has a database. */
+	void delayFlushes(Duration delay) {
+		if (this.postgres != null) {
+			this.postgres.delayFlushes(delay);
 		}
-		return "--spring.datasource.url=" + url;
+	}
+
+	/** Returns instances of a system on PostgreSQL, and starts the missing ones. */
+	List<Child> instances(int count) throws IOException {
+		while (this.processes.size() < count) {
+			application(this.system, "writer", this.arguments).join();
+		}
+		settle();
+		return this.processes.stream().limit(count).map(CompletableFuture::join).toList();
+	}
+
+	/** Returns the work of the database so far, or zeros if the system has none. */
+	Traffic traffic() {
+		return (this.postgres != null) ? new Traffic(this.database.roundTrips(), this.postgres.flushes())
+				: Traffic.NONE;
 	}
 
 	/** Returns the data directory for the process that is launched next. */
@@ -297,7 +324,12 @@ final class Deployment implements AutoCloseable {
 		}
 		this.processes.clear();
 		if (this.postgres != null) {
-			this.postgres.close();
+			try {
+				this.postgres.close();
+			}
+			catch (IOException ex) {
+				throw new UncheckedIOException(ex);
+			}
 			this.postgres = null;
 			this.postmaster = null;
 		}

@@ -100,6 +100,10 @@ final class DistantPostgres implements AutoCloseable {
 		return Duration.ofNanos((long) Numbers.median(nanos));
 	}
 
+	void delayFlushes(Duration delay) {
+		this.flushes.setDelay(delay);
+	}
+
 	Link createDatabase() throws IOException {
 		TcpProxy proxy = new TcpProxy(this.server.port());
 		this.proxies.add(proxy);

@@ -46,12 +46,14 @@ final class FeatureOptions {
 	 * @throws IllegalArgumentException if they are invalid or select nothing
 	 */
 	FeatureOptions(String... arguments) {
-		this.main = List.of(arguments).contains("--main");
+		boolean database = List.of(arguments).contains("--database");
+		this.main = database || List.of(arguments).contains("--main");
 		if (this.main) {
-			List.of("--systems=server,client,zookeeper", "--seconds=0.5").forEach(this::parse);
+			List.of(database ? "--systems=database,sql" : "--systems=server,client,zookeeper", "--seconds=0.5")
+				.forEach(this::parse);
 		}
-		Stream.of(arguments).filter((argument) -> !argument.equals("--main")).forEach(this::parse);
-		List<Row> candidates = this.main ? Rows.mainRows() : Rows.all();
+		Stream.of(arguments).filter((argument) -> !argument.matches("--main|--database")).forEach(this::parse);
+		List<Row> candidates = database ? Rows.databaseRows() : this.main ? Rows.mainRows() : Rows.all();
 		this.rows = candidates.stream().filter((row) -> this.only.matcher(row.name).find()).toList();
 		require(!this.rows.isEmpty(), "No row matches '%s'. The rows are %s.".formatted(this.only,
 				candidates.stream().map((row) -> row.name).toList()));

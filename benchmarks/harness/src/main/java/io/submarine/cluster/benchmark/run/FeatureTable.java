@@ -14,7 +14,7 @@ import io.submarine.cluster.benchmark.run.Row.Api;
  */
 final class FeatureTable {
 
-	private static final String LINE = "%-19s %6s %-25s %9s %9s %9s %10s %10s %8s %6s %6s  %-9s %22s %7s %7s  %7s %7s  %20s";
+	private static final String LINE = "%-19s %6s %-25s %9s %9s %9s %10s %10s %8s %6s %7s %6s %6s  %-9s %22s %7s %7s  %7s %7s  %20s";
 
 	private FeatureTable() {
 	}
@@ -22,7 +22,8 @@ final class FeatureTable {
 	static String format(List<Row> rows, List<Result> results) {
 		StringJoiner table = new StringJoiner("\n", "", "\n");
 		table.add(LINE.formatted("Row", "Size", "System", "Ops/s", "p50 ms", "p99 ms", "CPU us", "Alloc KB", "Disk KB",
-				"JIT %", "Idle %", "Peer", "x Speed", "x CPU", "x Alloc", "CPU 10x", "Mem 10x", "x Other"));
+				"Trips", "Commits", "JIT %", "Idle %", "Peer", "x Speed", "x CPU", "x Alloc", "CPU 10x", "Mem 10x",
+				"x Other"));
 		for (Row row : rows) {
 			List<Result> own = results.stream().filter((result) -> result.row().equals(row.name)).toList();
 			own.stream()
@@ -60,8 +61,9 @@ final class FeatureTable {
 		return LINE.formatted(row.name, size, result.label(), number(result.perSecond(Turn::calls)),
 				number(median(result, Turn::medianNanos) / 1e6), number(median(result, Turn::tailNanos) / 1e6),
 				number(cpu.applyAsDouble(result) / 1e3), number(allocated.applyAsDouble(result) / 1e3),
-				number(result.perCall((turn) -> turn.used().written()) / 1e3),
-				percentOfCore(result, (turn) -> turn.used().compilerNanos()), percentOfCore(result, Turn::idleNanos),
+				number(result.perCall((turn) -> turn.used().written()) / 1e3), perCall(result, Traffic::roundTrips),
+				perCall(result, Traffic::flushes), percentOfCore(result, (turn) -> turn.used().compilerNanos()),
+				percentOfCore(result, Turn::idleNanos),
 				peer.map((each) -> each.isLike(result) ? "size 0" : each.system()).orElse(""),
 				speedRatio(result, peer, speed), ratio(result, peer, cpu), ratio(result, peer, allocated),
 				ratio(result, tenth, cpu), ratio(result, tenth, allocated), speedRatio(result, other, speed));
@@ -82,6 +84,13 @@ final class FeatureTable {
 
 	private static double median(Result result, ToDoubleFunction<Turn> figure) {
 		return Numbers.median(result.rounds(figure));
+	}
+
+	private static String perCall(Result result, ToDoubleFunction<Traffic> count) {
+		boolean counted = result.turns().stream().anyMatch((turn) -> !turn.traffic().equals(Traffic.NONE));
+		return counted
+				? String.format(Locale.ROOT, "%.2f", result.perCall((turn) -> count.applyAsDouble(turn.traffic())))
+				: "";
 	}
 
 	private static long percentOfCore(Result result, ToDoubleFunction<Turn> nanos) {

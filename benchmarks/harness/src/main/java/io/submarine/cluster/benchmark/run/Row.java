@@ -1,5 +1,6 @@
 package io.submarine.cluster.benchmark.run;
 
+import java.time.Duration;
 import java.util.List;
 
 import io.submarine.cluster.benchmark.client.Input;
@@ -36,6 +37,11 @@ final class Row {
 	boolean cold;
 
 	boolean runsByItself;
+
+	/** The number of processes that call at the same time, each with its own keys. */
+	int writers = 1;
+
+	Duration flush = Deployment.FLUSH;
 
 	Row(String name) {
 		this.name = name;
@@ -96,6 +102,16 @@ final class Row {
 		return this;
 	}
 
+	/**
+	 * Measures several instances that all call, with the slower flushes of a network disk
+	 * or a standby.
+	 */
+	Row writers(int instances, Duration flushDelay) {
+		this.writers = instances;
+		this.flush = flushDelay;
+		return on("database");
+	}
+
 	/** Measures 20 calls per second, before anything has warmed up the processes. */
 	Row cold() {
 		this.cold = true;
@@ -108,10 +124,10 @@ final class Row {
 		return this;
 	}
 
-	/** Leaves only the first size and the blocking API. */
+	/** Leaves only the first size and the first interface. */
 	Row plain() {
 		this.sizes = List.of(this.sizes.getFirst());
-		return via(Api.BLOCKING);
+		return via(this.apis.getFirst());
 	}
 
 	List<String> peersOf(String system) {

@@ -1,5 +1,6 @@
 package io.submarine.cluster.benchmark.run;
 
+import java.time.Duration;
 import java.util.List;
 
 import io.submarine.cluster.benchmark.client.Input;
@@ -34,25 +35,41 @@ final class Rows {
 				allInterfaces("contended lock").callers(4).partner(Partner.CONTENDS),
 				new Row("task").value(Input.ORDER, LINES).via(Api.ANNOTATION).peers("sql"),
 				new Row("task x16").runs("task").callers(16).via(Api.ANNOTATION).peers("sql"),
+				new Row("task in transaction").via(Api.ANNOTATION).on("database").peers("sql"),
+				new Row("event in transaction").partner(Partner.LISTENS).on("database").peers("sql"),
+				new Row("workflow").via(Api.ANNOTATION).peers("sql"),
 				new Row("job").via(Api.BLOCKING, Api.ANNOTATION).peers("sql").runsByItself(), session("session read"),
 				session("session change"), web("cache eviction").via(Api.ANNOTATION).partner(Partner.LISTENS),
 				web("topic").value(Input.ORDER, LINES).partner(Partner.LISTENS),
 				web("topic x64").runs("topic").callers(64).partner(Partner.LISTENS),
 				new Row("stomp").value(Input.ORDER, LINES).partner(Partner.LISTENS).peers("local"),
-				new Row("rate limit").via(Api.BLOCKING, Api.ASYNC).peers("redis"), new Row("health").peers("local"),
-				beside("watches"), beside("entries"), beside("tasks"),
+				web("rate limit").via(Api.BLOCKING, Api.ASYNC), new Row("health").peers("local"), beside("watches"),
+				beside("entries"), beside("tasks"),
 				// The cluster keeps the history and the meters of a removed job, and an
 				// election never ends.
 				new Row("scrape").counts(100, 1_000).peers("local"), new Row("console").counts(0, 100, 1_000),
-				beside("jobs"), coordinated("election"));
+				beside("jobs"), coordinated("election"),
+				// The further instances keep running.
+				instances(3), instances(10));
 	}
 
 	/** Returns the rows that show the speed of the path that all calls share. */
 	static List<Row> mainRows() {
-		return all().stream()
-			.filter((row) -> row.name.matches("(put|get) x(1|64)|update|watch|lock"))
-			.map(Row::plain)
-			.toList();
+		return plain("(put|get) x(1|64)|update|watch|lock");
+	}
+
+	/** Returns the rows that matter most to an application in database mode. */
+	static List<Row> databaseRows() {
+		return plain("put x(1|16)|get x1|update|event|(contended )?lock|task|.* in transaction|workflow|job|session .*"
+				+ "|rate limit|put on \\d+");
+	}
+
+	private static List<Row> plain(String names) {
+		return all().stream().filter((row) -> row.name.matches(names)).map(Row::plain).toList();
+	}
+
+	private static Row instances(int count) {
+		return new Row("put on " + count).runs("put").writers(count, Duration.ofMillis(4)).peers("sql");
 	}
 
 	private static Row serialized(String name, Input input, int size) {

@@ -26,7 +26,7 @@ class CompilerProgressTests {
 	}
 
 	private boolean finishedAfter(int calls, long percentOfCore) {
-		this.progress.add(new Turn(calls, 100, 1, 1, new Usage(100, percentOfCore, 0, 0), 0));
+		this.progress.add(new Turn(calls, 100, 1, 1, new Usage(100, percentOfCore, 0, 0), 0, Traffic.NONE));
 		return this.progress.isFinished();
 	}
 

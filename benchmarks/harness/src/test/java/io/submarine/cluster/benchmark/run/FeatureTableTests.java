@@ -29,6 +29,12 @@ class FeatureTableTests {
 	}
 
 	@Test
+	void showsTheRoundTripsAndTheCommitsOfEachCall() {
+		assertThat(format(result("database", "sql", 5, 20, 900, 700)))
+			.containsPattern("sql +800 .* 3.00 +0.50 +3 +7\n");
+	}
+
+	@Test
 	void comparesBothCheckoutsWithThePeerAndWithEachOther() {
 		String table = format(other(result("server", "server", 5, 1, 100, 50)),
 				result("server", "server", 5, 1, 300, 200), result("server", "zookeeper", 5, 1, 200, 100));
@@ -74,7 +80,8 @@ class FeatureTableTests {
 		return new Result("put", size, pass, system, this.row.apisOf(system).getFirst(), false, "",
 				LongStream.of(calls)
 					.mapToObj((count) -> new Turn(count, 1_000_000_000, 1, 1,
-							new Usage(count * cost, 30_000_000, count * cost, 0), 70_000_000))
+							new Usage(count * cost, 30_000_000, count * cost, 0), 70_000_000,
+							system.equals("sql") ? new Traffic(3 * count, count / 2) : Traffic.NONE))
 					.toList());
 	}
 

@@ -15,6 +15,7 @@ import javax.sql.DataSource;
 import com.github.kagkarlsson.scheduler.Scheduler;
 import com.github.kagkarlsson.scheduler.SchedulerBuilder;
 import com.github.kagkarlsson.scheduler.SchedulerName;
+import com.github.kagkarlsson.scheduler.task.Task;
 import com.github.kagkarlsson.scheduler.task.TaskInstance;
 import com.github.kagkarlsson.scheduler.task.helper.OneTimeTask;
 import com.github.kagkarlsson.scheduler.task.helper.RecurringTask;
@@ -56,15 +57,15 @@ public final class DbSchedulerEngine implements Engine {
 		return builder(this.dataSource, this.task);
 	}
 
-	/** Creates the table if it is missing, and configures a scheduler for one task. */
-	public static SchedulerBuilder builder(DataSource dataSource, OneTimeTask<?> task) {
+	/** Creates the table if it is missing, and configures a scheduler for some tasks. */
+	public static SchedulerBuilder builder(DataSource dataSource, Task<?>... tasks) {
 		try (Connection connection = dataSource.getConnection(); Statement statement = connection.createStatement()) {
 			statement.execute(SCHEMA);
 		}
 		catch (SQLException ex) {
 			throw new IllegalStateException(ex);
 		}
-		return Scheduler.create(dataSource, task)
+		return Scheduler.create(dataSource, tasks)
 			.schedulerName(new SchedulerName.Fixed("process-" + ProcessHandle.current().pid()))
 			.threads(THREADS)
 			.pollUsingLockAndFetch(1.0, 4.0)
