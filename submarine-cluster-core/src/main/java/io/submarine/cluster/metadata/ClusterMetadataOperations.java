@@ -249,8 +249,9 @@ public interface ClusterMetadataOperations {
 
 	/**
 	 * Atomically replaces the value of an entry with a value computed from the current
-	 * one. If another writer modifies the entry concurrently, the function is applied
-	 * again to the newer value, so the function should be free of side effects.
+	 * one. The function may first receive an outdated value. Its result or exception is
+	 * then discarded, and it is applied again to the newer value, so the function should
+	 * be free of side effects.
 	 * <p>
 	 * Updates of the same key on this instance run one at a time, in arrival order, so
 	 * the function must not block or update the same key. After repeated conflicts with

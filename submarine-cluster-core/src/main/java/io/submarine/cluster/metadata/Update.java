@@ -2,12 +2,14 @@ package io.submarine.cluster.metadata;
 
 import java.time.Duration;
 import java.util.Arrays;
+import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
 import java.util.function.Supplier;
 
 import com.google.protobuf.ByteString;
 import com.google.protobuf.UnsafeByteOperations;
+import io.submarine.cluster.ClusterStatus;
 import io.submarine.cluster.ConditionFailedException;
 import io.submarine.cluster.NotAppliedException;
 import io.submarine.cluster.NotAppliedException.Reason;
@@ -27,6 +29,10 @@ import org.springframework.core.ParameterizedTypeReference;
  * one retry follows immediately. If that retry also fails, the call backs off and starts
  * again with a read. All pauses are multiples of the duration of the last write, so that
  * they suit both fast and slow clusters.
+ * <p>
+ * Without a rival, the first attempt starts from a <em>guess</em>, which is this
+ * instance's copy of the entry or its last write. Only a successful write proves the
+ * guess, so every other result that depends on the value is confirmed by a read.
  */
 final class Update<T> {
 
@@ -70,6 +76,9 @@ final class Update<T> {
 
 	private int conflicts;
 
+	/** The guess of the current attempt, until it is confirmed or replaced. */
+	private @Nullable Guess guess;
+
 	Update(MetadataCalls metadataCalls, String key, ParameterizedTypeReference<T> type, Function<@Nullable T, T> change,
 			WriteOptions options) {
 		this.what = MetadataCalls.what("update", key);
@@ -90,7 +99,15 @@ final class Update<T> {
 		try {
 			Step<T> step = begin().await();
 			while (step instanceof Next<T> next) {
-				step = next.action().get().await();
+				try {
+					step = next.action().get().await();
+				}
+				catch (Throwable ex) {
+					if (!mayBeCausedByGuess(ex)) {
+						throw ex;
+					}
+					step = new Next<>(() -> confirmFailure(ex));
+				}
 			}
 			return ((Done<T>) step).entry();
 		}
@@ -112,6 +129,10 @@ final class Update<T> {
 	// stage may block or update the same key.
 	private void run(Supplier<ReplyReader<?, Step<T>>> action, CompletableFuture<MetadataEntry<T>> result) {
 		Function<Throwable, Boolean> fail = (failure) -> {
+			if (mayBeCausedByGuess(failure)) {
+				run(() -> confirmFailure(failure), result);
+				return false;
+			}
 			leave();
 			return result.completeExceptionally(failure);
 		};
@@ -171,23 +192,81 @@ final class Update<T> {
 	}
 
 	private ReplyReader<?, Step<T>> readAfterGap() {
-		return readAfter(this.metadataCalls.updates.remainingGap(this.key, this.metadataCalls.nanoTime()).toNanos());
+		return after(this.metadataCalls.updates.remainingGap(this.key, this.metadataCalls.nanoTime()).toNanos(),
+				this::guessOrRead);
 	}
 
-	private ReplyReader<?, Step<T>> readAfter(long pauseNanos) {
+	private ReplyReader<?, Step<T>> after(long pauseNanos, Supplier<ReplyReader<?, Step<T>>> action) {
 		long nanos = Math.min(pauseNanos, remainingNanos() / 2);
 		if (nanos == 0) {
-			return readEntry();
+			return action.get();
 		}
 		CompletableFuture<Step<T>> paused = new CompletableFuture<>();
-		schedule(() -> paused.complete(new Next<>(this::readEntry)), nanos);
+		schedule(() -> paused.complete(new Next<>(action)), nanos);
 		return ReplyReader.ofRead(this.what, paused, (step) -> step);
 	}
 
+	private ReplyReader<?, Step<T>> guessOrRead() {
+		Guess first = makeGuess();
+		if (first == null) {
+			return readEntry();
+		}
+		// The further step keeps the function off the thread of an asynchronous caller.
+		return completed(new Next<>(() -> {
+			this.guess = first;
+			return attempt(first.entry);
+		}));
+	}
+
+	private @Nullable Guess makeGuess() {
+		UpdateQueues updates = this.metadataCalls.updates;
+		if (updates.hasRival(this.key) || this.metadataCalls.client.view().status() != ClusterStatus.AVAILABLE) {
+			return null;
+		}
+		MetadataEntry<byte[]> written = updates.justWritten(this.key, this.metadataCalls.nanoTime());
+		MetadataList<byte[]> copy = this.metadataCalls.localGet(this.key, ValueCodec.BYTES, ReadOptions.local());
+		// A follower's copy can lag behind this instance's own write.
+		if (copy != null && (written == null || copy.revision() >= written.modRevision())) {
+			return new Guess(copy.first().orElse(null));
+		}
+		return (written != null) ? new Guess(written) : null;
+	}
+
+	private ReplyReader<?, Step<T>> completed(Step<T> step) {
+		return ReplyReader.ofRead(this.what, CompletableFuture.completedFuture(step), Function.identity());
+	}
+
 	private ReplyReader<?, Step<T>> readEntry() {
+		return readEntry((found) -> new Next<>(() -> attempt(found)));
+	}
+
+	private ReplyReader<?, Step<T>> readEntry(Function<@Nullable MetadataEntry<byte[]>, Step<T>> next) {
 		return this.metadataCalls.until(this.deadline)
 			.get(this.key, ValueCodec.BYTES, ReadOptions.of())
-			.map((found) -> new Next<>(() -> attempt(found.first().orElse(null))));
+			.map((found) -> next.apply(found.first().orElse(null)));
+	}
+
+	/** Ends with the given result if the guess was right, and otherwise starts again. */
+	private ReplyReader<?, Step<T>> confirm(Supplier<Step<T>> result) {
+		Guess unconfirmed = Objects.requireNonNull(this.guess);
+		this.guess = null;
+		return readEntry((found) -> unconfirmed.matches(found) ? result.get() : new Next<>(() -> attempt(found)));
+	}
+
+	private boolean mayBeCausedByGuess(Throwable failure) {
+		return this.guess != null && (!this.guess.sent || (failure instanceof NotAppliedException refusal
+				&& (refusal.reason() == Reason.STORE_FULL || refusal.reason() == Reason.LIMIT_EXCEEDED)));
+	}
+
+	private ReplyReader<?, Step<T>> confirmFailure(Throwable failure) {
+		if (failure instanceof RuntimeException exception) {
+			return confirm(() -> {
+				throw exception;
+			});
+		}
+		// The function must throw an error or a checked exception again.
+		this.guess = null;
+		return readEntry();
 	}
 
 	/**
@@ -210,26 +289,33 @@ final class Update<T> {
 			.toByteArray();
 		if (found != null && this.withoutOptions && Arrays.equals(encoded, found.value())) {
 			// The value is unchanged, so skip the write. This is still linearizable,
-			// because the entry was read during this call and the update can be
+			// because the entry is read during this call and the update can be
 			// considered to have taken effect at that moment.
 			MetadataEntry<T> unchanged = new MetadataEntry<>(this.key, value, found.createRevision(),
 					found.modRevision(), found.version(), found.leaseId(), found.expiresAt());
-			return ReplyReader.ofRead(this.what, CompletableFuture.completedFuture(unchanged), Done::new);
+			return (this.guess != null) ? confirm(() -> new Done<>(unchanged)) : completed(new Done<>(unchanged));
 		}
 		Transaction transaction = ((found != null) ? Transaction.when(this.key).isUnchanged(found)
 				: Transaction.when(this.key).isAbsent())
 			.then(Transaction.Step.put(this.key, encoded, this.life))
 			.otherwiseGet(this.key);
+		if (this.guess != null) {
+			this.guess.sent = true;
+		}
 		long sent = this.metadataCalls.nanoTime();
 		return this.metadataCalls.until(this.deadline).commit(this.what, transaction, null).map((result) -> {
 			long now = this.metadataCalls.nanoTime();
 			long writeNanos = Math.min(now - sent, MAX_WRITE_NANOS);
+			boolean guessed = this.guess != null;
+			this.guess = null;
 			if (!result.succeeded()) {
-				return retry(result.entry(this.key, ValueCodec.BYTES).orElse(null), writeNanos);
+				MetadataEntry<byte[]> current = result.entry(this.key, ValueCodec.BYTES).orElse(null);
+				return (guessed && remainingNanos() > 0) ? new Next<>(() -> attempt(current))
+						: retry(current, writeNanos);
 			}
-			MetadataEntry<T> stored = result.stored(0, value);
-			this.metadataCalls.updates.written(stored, this.conflicts > 0, now, GAP_WRITES * writeNanos);
-			return new Done<>(stored);
+			this.metadataCalls.updates.written(result.stored(0, encoded), this.conflicts > 0, now,
+					GAP_WRITES * writeNanos);
+			return new Done<>(result.stored(0, value));
 		});
 	}
 
@@ -242,7 +328,8 @@ final class Update<T> {
 			return new Next<>(() -> attempt(found));
 		}
 		long bound = Math.max(writeNanos, MIN_WRITE_NANOS) << Math.min(this.conflicts / 2, MAX_DOUBLINGS);
-		return new Next<>(() -> readAfter(this.metadataCalls.client.scheduler().newRandom().nextLong(bound)));
+		return new Next<>(
+				() -> after(this.metadataCalls.client.scheduler().newRandom().nextLong(bound), this::readEntry));
 	}
 
 	private <V> V read(MetadataEntry<byte[]> found, ParameterizedTypeReference<V> as) {
@@ -256,6 +343,25 @@ final class Update<T> {
 					.formatted(this.what, this.metadataCalls.timeout),
 				this.key, (found != null) ? found.version() : 0,
 				(found != null) ? (as) -> read(found, ParameterizedTypeReference.forType(as)) : null);
+	}
+
+	/** An entry that may be outdated, or the assumption that there is none. */
+	private static final class Guess {
+
+		private final @Nullable MetadataEntry<byte[]> entry;
+
+		/** Whether the function has returned a value, and its write has begun. */
+		private boolean sent;
+
+		Guess(@Nullable MetadataEntry<byte[]> entry) {
+			this.entry = entry;
+		}
+
+		boolean matches(@Nullable MetadataEntry<byte[]> found) {
+			return (this.entry == null || found == null) ? this.entry == null && found == null
+					: this.entry.modRevision() == found.modRevision();
+		}
+
 	}
 
 	/**

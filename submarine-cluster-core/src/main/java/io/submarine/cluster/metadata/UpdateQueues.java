@@ -9,6 +9,7 @@ import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 
 import com.google.errorprone.annotations.concurrent.GuardedBy;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Decides when each {@code update} call of an instance may start. Updates of the same key
@@ -20,6 +21,8 @@ import com.google.errorprone.annotations.concurrent.GuardedBy;
  * writers that always lose, so it also leaves an occasional gap when it seems to be
  * alone.
  * <p>
+ * While an instance seems to be alone, its updates start from a guess instead of a read.
+ * <p>
  * This class is thread-safe. It affects only efficiency and fairness, because the
  * conditional write alone makes an update atomic.
  */
@@ -27,11 +30,22 @@ final class UpdateQueues {
 
 	/**
 	 * The number of consecutive updates after which the instance assumes that it is the
-	 * only writer, and also the number of updates between two gaps from then on.
+	 * only writer, and also the least number of updates between two gaps from then on.
 	 */
 	private static final int STREAK = 16;
 
+	/** The least time between two gaps of an instance that seems to be alone. */
+	private static final long GAP_INTERVAL_NANOS = Duration.ofMillis(100).toNanos();
+
 	private static final int MAX_RECENT_KEYS = 256;
+
+	private static final int MAX_REMEMBERED_BYTES = 8 << 10;
+
+	/**
+	 * How long a write serves as a guess. A revision identifies a value only until the
+	 * cluster's data is replaced, which takes longer than this.
+	 */
+	private static final long REMEMBERED_NANOS = Duration.ofSeconds(1).toNanos();
 
 	/**
 	 * The turns for each key. The first one belongs to the running update.
@@ -85,12 +99,14 @@ final class UpdateQueues {
 	 * @param now the time of the monotonic clock, in nanoseconds
 	 * @param gapNanos the length of the gap, in case one is due
 	 */
-	synchronized void written(MetadataEntry<?> entry, boolean conflicted, long now, long gapNanos) {
+	synchronized void written(MetadataEntry<byte[]> entry, boolean conflicted, long now, long gapNanos) {
 		LastWrite last = this.recent.remove(entry.key());
 		boolean contended = conflicted || (last != null && entry.version() > last.version() + 1);
 		long streak = contended ? 0 : ((last != null) ? last.streak() : STREAK) + 1;
-		boolean gap = streak < STREAK || streak % STREAK == 0;
-		this.recent.put(entry.key(), new LastWrite(entry.version(), streak, gap ? now + gapNanos : now));
+		long lastGapEnd = (last != null) ? last.gapEnd() : now;
+		boolean gap = streak < STREAK || (streak % STREAK == 0 && now - lastGapEnd >= GAP_INTERVAL_NANOS);
+		this.recent.put(entry.key(), new LastWrite(entry.version(), streak, now, gap ? now + gapNanos : lastGapEnd,
+				(entry.value().length <= MAX_REMEMBERED_BYTES) ? entry : null));
 		if (this.recent.size() > MAX_RECENT_KEYS) {
 			this.recent.remove(this.recent.keySet().iterator().next());
 		}
@@ -104,8 +120,20 @@ final class UpdateQueues {
 		return Duration.ofNanos((last != null) ? Math.max(0, last.gapEnd() - now) : 0);
 	}
 
-	private record LastWrite(long version, long streak, long gapEnd) {
+	/** Returns whether another writer has recently changed the key. */
+	synchronized boolean hasRival(String key) {
+		LastWrite last = this.recent.get(key);
+		return last != null && last.streak() < STREAK;
+	}
 
+	/** Returns the entry that an update has just stored, if it is known. */
+	synchronized @Nullable MetadataEntry<byte[]> justWritten(String key, long now) {
+		LastWrite last = this.recent.get(key);
+		return (last != null && now - last.nanos() < REMEMBERED_NANOS) ? last.entry() : null;
+	}
+
+	private record LastWrite(long version, long streak, long nanos, long gapEnd,
+			@Nullable MetadataEntry<byte[]> entry) {
 	}
 
 }

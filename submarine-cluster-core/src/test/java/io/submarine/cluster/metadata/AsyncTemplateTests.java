@@ -89,7 +89,7 @@ class AsyncTemplateTests {
 				return present + 1;
 			}).thenRun(record));
 		}
-		assertThat(threads).hasSize(1_200).doesNotContain(StateMachineClient.ENGINE);
+		assertThat(threads).hasSizeGreaterThanOrEqualTo(1_200).doesNotContain(StateMachineClient.ENGINE);
 	}
 
 	@Test

@@ -2,8 +2,6 @@ package io.submarine.cluster.internal.store;
 
 import java.net.URLEncoder;
 import java.nio.charset.StandardCharsets;
-import java.security.MessageDigest;
-import java.security.NoSuchAlgorithmException;
 import java.time.Duration;
 import java.util.Base64;
 import java.util.EnumMap;
@@ -102,6 +100,15 @@ public final class TransientEntries {
 	 */
 	public CompletableFuture<QueryReply> getLocal(String what, String key, Duration timeout) {
 		return this.client.query(what, query(key).setConsistency(Query.Consistency.LOCAL).build(), timeout);
+	}
+
+	/**
+	 * Returns this instance's copy of an entry, which may be outdated, or {@code null} if
+	 * it has none.
+	 */
+	public @Nullable Entry peek(String key) {
+		LocalServer local = this.client.localServer();
+		return (local != null) ? local.localGet(key) : null;
 	}
 
 	private static Query.Builder query(String key) {

@@ -21,13 +21,13 @@ import io.github.bucket4j.distributed.remote.RemoteCommand;
 import io.submarine.cluster.NotAppliedException;
 import io.submarine.cluster.NotAppliedException.Reason;
 import io.submarine.cluster.OutcomeUnknownException;
+import io.submarine.cluster.internal.integration.ratelimit.BucketGuesses.Guess;
 import io.submarine.cluster.internal.protocol.Entry;
 import io.submarine.cluster.internal.protocol.GetResult;
 import io.submarine.cluster.internal.protocol.Keys;
 import io.submarine.cluster.internal.protocol.Operation;
 import io.submarine.cluster.internal.protocol.Quota;
 import io.submarine.cluster.internal.protocol.Transaction;
-import io.submarine.cluster.internal.protocol.TransactionResult;
 import io.submarine.cluster.internal.store.TransientEntries;
 import io.submarine.cluster.internal.support.RateLimitedLog;
 import io.submarine.cluster.internal.support.concurrent.Callbacks;
@@ -44,6 +44,9 @@ import org.jspecify.annotations.Nullable;
  * calls, all but one of the concurrent writes would conflict. Bucket4j's own batching
  * does not help, because it applies to one bucket object, and callers often create one
  * object per request.
+ * <p>
+ * A round starts from one of the {@link BucketGuesses} if it can. Only a successful write
+ * proves a guess, so the round otherwise starts again with a read.
  * <p>
  * This class is thread-safe.
  */
@@ -72,6 +75,8 @@ final class SharedBuckets {
 
 	private final Clock clock;
 
+	private final BucketGuesses guesses;
+
 	/**
 	 * The unfinished calls by key hash, in arrival order. A key is present while a round
 	 * for it is running or scheduled.
@@ -88,6 +93,7 @@ final class SharedBuckets {
 		this.timeout = timeout;
 		this.config = config;
 		this.clock = entries.scheduler().clock();
+		this.guesses = new BucketGuesses(entries, this.clock);
 		this.random = entries.scheduler().newRandom();
 	}
 
@@ -110,7 +116,7 @@ final class SharedBuckets {
 			this.waiting.computeIfAbsent(hash, (key) -> new ArrayList<>()).add(call);
 		}
 		if (idle) {
-			runRound(hash);
+			runRound(hash, true);
 		}
 		return call;
 	}
@@ -126,7 +132,11 @@ final class SharedBuckets {
 		});
 	}
 
-	private void runRound(String hash) {
+	/**
+	 * Runs one round.
+	 * @param mayGuess {@code false} for a busy key, whose reads leave gaps for rivals
+	 */
+	private void runRound(String hash, boolean mayGuess) {
 		List<Call<?>> calls = unfinished(hash, 0);
 		if (calls.isEmpty()) {
 			return;
@@ -137,8 +147,7 @@ final class SharedBuckets {
 		// steps run on engine threads, because they neither block nor call the
 		// application.
 		var _ = CompletableFuture.completedFuture(key)
-			.thenCompose((same) -> this.entries.lookUp(WHAT, key, this.timeout))
-			.thenCompose((found) -> update(key, found, calls))
+			.thenCompose((same) -> guessOrRead(key, calls, mayGuess))
 			.whenComplete(Callbacks.logged((applied, failure) -> {
 				// Look for waiting calls before any caller continues. Otherwise, the next
 				// call of a single caller would wait for the pause.
@@ -146,7 +155,7 @@ final class SharedBuckets {
 				boolean busy = !unfinished(hash, conflict ? 0 : calls.size()).isEmpty();
 				calls.forEach((call) -> call.endRound(!conflict, failure));
 				if (busy) {
-					this.entries.scheduler().schedule(() -> runRound(hash), pause(begin), this.entries.steps());
+					this.entries.scheduler().schedule(() -> runRound(hash, false), pause(begin), this.entries.steps());
 				}
 			}));
 	}
@@ -179,12 +188,49 @@ final class SharedBuckets {
 	 * Applies the calls to a bucket. The result is {@code false} if another instance has
 	 * changed the bucket since it was read.
 	 */
-	private CompletableFuture<Boolean> update(String key, GetResult read, List<Call<?>> calls) {
-		Entry found = read.hasEntry() ? read.getEntry() : null;
-		byte[] state = (found != null) ? found.getValue().toByteArray() : null;
-		long now = TimeUnit.MILLISECONDS.toNanos(this.clock.wallMillis());
-		StoredBucket bucket = new StoredBucket(read, calls.stream().anyMatch((call) -> call.strict), now);
+	private CompletableFuture<Boolean> guessOrRead(String key, List<Call<?>> calls, boolean mayGuess) {
+		Guess guess = this.guesses.guess(key);
+		if (guess == null || !guess.reliable() || !mayGuess) {
+			return read(key, calls, guess);
+		}
+		GetResult guessed = GetResult.newBuilder().setEntry(Entry.newBuilder().setValue(guess.state())).build();
+		long now = nowNanos();
+		StoredBucket bucket = apply(guessed, calls, now);
+		return (bucket.needsWrite() ? write(key, guessed, bucket, now) : CompletableFuture.completedFuture(false))
+			.exceptionallyCompose((failure) -> TransientEntries.isOverBudget(Callbacks.unwrap(failure))
+					? CompletableFuture.completedFuture(false) : CompletableFuture.failedFuture(failure))
+			.thenCompose((applied) -> {
+				if (applied) {
+					return CompletableFuture.completedFuture(true);
+				}
+				calls.forEach((call) -> call.endRound(false, null));
+				return read(key, calls, guess);
+			});
+	}
+
+	private CompletableFuture<Boolean> read(String key, List<Call<?>> calls, @Nullable Guess guess) {
+		return this.entries.lookUp(WHAT, key, this.timeout).thenCompose((found) -> {
+			if (guess != null && !guess.state().equals(found.getEntry().getValue())) {
+				this.guesses.missed(key);
+			}
+			return update(key, found, calls);
+		});
+	}
+
+	private long nowNanos() {
+		return TimeUnit.MILLISECONDS.toNanos(this.clock.wallMillis());
+	}
+
+	private static StoredBucket apply(GetResult found, List<Call<?>> calls, long now) {
+		byte[] state = found.hasEntry() ? found.getEntry().getValue().toByteArray() : null;
+		StoredBucket bucket = new StoredBucket(found, calls.stream().anyMatch((call) -> call.strict), now);
 		calls.forEach((call) -> call.apply(state, bucket));
+		return bucket;
+	}
+
+	private CompletableFuture<Boolean> update(String key, GetResult found, List<Call<?>> calls) {
+		long now = nowNanos();
+		StoredBucket bucket = apply(found, calls, now);
 		if (bucket.overflowed()) {
 			this.overflows.increment();
 			this.overflowLog
@@ -196,28 +242,35 @@ final class SharedBuckets {
 		if (!bucket.needsWrite()) {
 			return CompletableFuture.completedFuture(true);
 		}
+		return write(key, found, bucket, now).whenComplete((applied, failure) -> {
+			if (failure != null && TransientEntries.isOverBudget(Callbacks.unwrap(failure))) {
+				this.budgetLog.warn("A rate limit is denying requests although their buckets have tokens. Limit the "
+						+ "requests at your proxy. Cause: " + Callbacks.unwrap(failure).getMessage());
+				calls.forEach((call) -> call.deny(bucket));
+			}
+		});
+	}
+
+	/** Stores a bucket, unless its entry differs from the one that was found. */
+	private CompletableFuture<Boolean> write(String key, GetResult found, StoredBucket bucket, long now) {
 		long ttl = this.config.getExpirationAfterWriteStrategy()
 			.orElse(UNTIL_REFILLED)
 			.calculateTimeToLiveMillis(bucket.get(), now);
-		Operation put = TransientEntries.put(key,
-				ByteString.copyFrom(bucket.getStateBytes(this.config.getBackwardCompatibilityVersion())),
-				Quota.RATE_LIMITS, (ttl < 0) ? TransientEntries.MAX_TTL : Duration.ofMillis(ttl));
+		ByteString state = ByteString.copyFrom(bucket.getStateBytes(this.config.getBackwardCompatibilityVersion()));
+		Operation put = TransientEntries.put(key, state, Quota.RATE_LIMITS,
+				(ttl < 0) ? TransientEntries.MAX_TTL : Duration.ofMillis(ttl));
 		// Compare the value, because the version restarts when a bucket is evicted.
 		Transaction write = Transaction.newBuilder()
-			.addCompare((found != null) ? TransientEntries.valueIs(key, found.getValue())
+			.addCompare(found.hasEntry() ? TransientEntries.valueIs(key, found.getEntry().getValue())
 					: TransientEntries.versionIs(key, 0))
 			.addSuccess(TransientEntries.charge(put, bucket.owner(), Duration.ZERO, bucket.usedTokens()))
 			.build();
-		return this.entries.commit(WHAT, Quota.RATE_LIMITS, write, this.timeout)
-			.thenApply(TransactionResult::getSucceeded)
-			.whenComplete((applied, failure) -> {
-				if (failure != null && TransientEntries.isOverBudget(Callbacks.unwrap(failure))) {
-					this.budgetLog
-						.warn("A rate limit is denying requests although their buckets have tokens. Limit the "
-								+ "requests at your proxy. Cause: " + Callbacks.unwrap(failure).getMessage());
-					calls.forEach((call) -> call.deny(bucket));
-				}
-			});
+		return this.entries.commit(WHAT, Quota.RATE_LIMITS, write, this.timeout).thenApply((result) -> {
+			if (result.getSucceeded()) {
+				this.guesses.written(key, state, result.getResults(0).getPut().getVersion());
+			}
+			return result.getSucceeded();
+		});
 	}
 
 	/**

@@ -81,7 +81,7 @@ class ClusterProxyManagerTests {
 	}
 
 	@Test
-	void consecutiveCallsOfOneCallerWaitOnlyForAReadAndAWrite() {
+	void consecutiveCallsOfOneCallerWaitOnlyForAWrite() {
 		take(this.manager, "alice", limit(20), 1);
 		Duration before = this.scheduler.elapsed();
 		CompletableFuture<Boolean> last = CompletableFuture.completedFuture(true);
@@ -89,7 +89,7 @@ class ClusterProxyManagerTests {
 			last = last.thenCompose((previous) -> consume(this.manager, 1, 20).get(0));
 		}
 		assertThat(allowed(List.of(last))).isOne();
-		assertThat(this.scheduler.elapsed().minus(before)).hasMillis(10 * 4);
+		assertThat(this.scheduler.elapsed().minus(before)).hasMillis(10 * 2);
 	}
 
 	@Test
@@ -97,6 +97,40 @@ class ClusterProxyManagerTests {
 		assertThat(allowed(Stream.of(this.manager, instance(1), instance(2))
 			.flatMap((instance) -> consume(instance, 100, 250).stream())
 			.toList())).isEqualTo(250);
+	}
+
+	@Test
+	void requestIsNotDeniedBecauseOfAnOutdatedGuess() {
+		assertThat(take(this.manager, "alice", limit(5), 5)).isEqualTo(5);
+		CompletableFuture<Void> refill = instance(1).asAsync()
+			.getProxy("alice", () -> CompletableFuture.completedFuture(limit(5)))
+			.addTokens(2);
+		assertThat(this.scheduler.advance(TIMEOUT, refill::isDone)).isTrue();
+		assertThat(take(this.manager, "alice", limit(5), 5)).isEqualTo(2);
+	}
+
+	@Test
+	void instancesThatTakeTurnsStopGuessingAndStartAgainWhenAlone() {
+		List<ClusterProxyManager> both = List.of(this.manager, instance(1));
+		for (int i = 0; i < 20; i++) {
+			assertThat(take(both.get(i % 2), "alice", limit(50), 1)).isOne();
+		}
+		assertThat(this.writes).as("with one wrong guess of each instance").isEqualTo(20 + 2);
+		IntStream.range(0, 20).forEach((i) -> take(this.manager, "alice", limit(50), 1));
+		Duration before = this.scheduler.elapsed();
+		assertThat(take(this.manager, "alice", limit(50), 50)).isEqualTo(10);
+		assertThat(this.scheduler.elapsed().minus(before)).hasMillis(2);
+	}
+
+	@Test
+	void callerWithoutPausesDoesNotStarveAnotherInstance() {
+		CompletableFuture<Boolean> series = CompletableFuture.completedFuture(true);
+		for (int i = 0; i < 2_000; i++) {
+			series = series.thenCompose((previous) -> consume(this.manager, 1, 10_000).get(0));
+		}
+		this.scheduler.advance(Duration.ofMillis(101));
+		assertThat(allowed(consume(instance(1).withoutFallback(), 1, 10_000))).isOne();
+		assertThat(series).isNotDone();
 	}
 
 	@Test
