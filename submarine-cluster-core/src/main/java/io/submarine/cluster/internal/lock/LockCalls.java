@@ -9,7 +9,6 @@ import java.util.concurrent.Executor;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Consumer;
 
-import com.google.protobuf.ByteString;
 import io.submarine.cluster.ClusterView;
 import io.submarine.cluster.NotAppliedException;
 import io.submarine.cluster.NotAppliedException.Reason;
@@ -25,6 +24,7 @@ import io.submarine.cluster.internal.protocol.ListQuery;
 import io.submarine.cluster.internal.protocol.Put;
 import io.submarine.cluster.internal.protocol.Query;
 import io.submarine.cluster.internal.protocol.Reply;
+import io.submarine.cluster.internal.protocol.Transaction;
 import io.submarine.cluster.internal.support.concurrent.BackOff;
 import io.submarine.cluster.internal.support.concurrent.Callbacks;
 import io.submarine.cluster.internal.support.concurrent.LogLimiter;
@@ -134,10 +134,27 @@ final class LockCalls implements Executor {
 	 * resubmitted until it can no longer be applied. When {@code failed} is called, the
 	 * ticket may therefore exist, but it cannot be created later.
 	 */
-	void put(String key, ByteString value, long lease, Consumer<Reply> done, Consumer<Throwable> failed) {
-		settle(write("put '" + key + "'",
-				Command.newBuilder().setPut(Put.newBuilder().setKey(key).setValue(value).setLeaseId(lease))), done,
+	void put(Put ticket, Consumer<Reply> done, Consumer<Throwable> failed) {
+		settle(write("put '" + ticket.getKey() + "'", Command.newBuilder().setPut(ticket)), done, failed);
+	}
+
+	/**
+	 * Deletes one ticket and stores another one in the same write, which is settled like
+	 * a {@link #put}.
+	 * @param done receives the reply as if it belonged to the put alone
+	 */
+	void replace(String released, Put ticket, Consumer<Reply> done, Consumer<Throwable> failed) {
+		Transaction.Builder both = Transaction.newBuilder();
+		both.addSuccessBuilder().getDeleteBuilder().setKey(released);
+		both.addSuccessBuilder().setPut(ticket);
+		settle(release(released, Command.newBuilder().setTransaction(both)),
+				(reply) -> done.accept(reply.toBuilder().setPut(reply.getTransaction().getResults(1).getPut()).build()),
 				failed);
+	}
+
+	/** The next holder's events must follow those that were committed under the lock. */
+	private CompletableFuture<Reply> release(String key, Command.Builder command) {
+		return this.client.precedence().afterEvents(() -> write("delete '" + key + "'", command));
 	}
 
 	private void settle(CompletableFuture<Reply> put, Consumer<Reply> done, Consumer<Throwable> failed) {
@@ -160,11 +177,8 @@ final class LockCalls implements Executor {
 	 * @param backOff determines the pauses between the attempts
 	 */
 	void delete(String key, Runnable done, Consumer<Throwable> failed, BackOff backOff) {
-		// The next holder's events must follow those that were committed under the lock.
-		when(this.client.precedence()
-			.afterEvents(() -> write("delete '" + key + "'",
-					Command.newBuilder().setDelete(Delete.newBuilder().setKey(key)))),
-				(reply) -> done.run(), (failure) -> {
+		when(release(key, Command.newBuilder().setDelete(Delete.newBuilder().setKey(key))), (reply) -> done.run(),
+				(failure) -> {
 					failed.accept(failure);
 					if (this.client.isRunning()) {
 						retry(() -> delete(key, done, failed, backOff), backOff);

@@ -19,6 +19,7 @@ import io.submarine.cluster.NotAppliedException.Reason;
 import io.submarine.cluster.internal.client.feed.FeedCursor;
 import io.submarine.cluster.internal.lock.LockCalls.Listing;
 import io.submarine.cluster.internal.protocol.Entry;
+import io.submarine.cluster.internal.protocol.Put;
 import io.submarine.cluster.internal.protocol.Query;
 import io.submarine.cluster.internal.protocol.Reply;
 import io.submarine.cluster.internal.support.concurrent.BackOff;
@@ -297,11 +298,34 @@ final class LockQueue {
 		}
 
 		void put() {
+			Put ticket = join();
+			LockQueue.this.lockCalls.put(ticket, (reply) -> stored(ticket, reply), this::notPut);
+		}
+
+		/**
+		 * Stores the ticket in the write that releases the previous turn. If that write
+		 * fails, each turn deals with its own ticket.
+		 */
+		private void replace(Turn previous) {
+			Put ticket = join();
+			LockQueue.this.lockCalls.replace(previous.key, ticket, (reply) -> {
+				previous.released.complete(null);
+				stored(ticket, reply);
+			}, (failure) -> {
+				previous.delete();
+				notPut(failure);
+			});
+		}
+
+		private Put join() {
+			this.feed.add(LockQueue.this.name, this);
 			ByteString value = Ticket.value(this.requestedName, LockQueue.this.owner.self(), this.purpose,
 					LockQueue.this.lockCalls.loop.clock().instant());
-			this.feed.add(LockQueue.this.name, this);
-			LockQueue.this.lockCalls.put(this.key, value, this.lease.id,
-					(reply) -> list(() -> listAfterPut(value, reply)), this::notPut);
+			return Put.newBuilder().setKey(this.key).setValue(value).setLeaseId(this.lease.id).build();
+		}
+
+		private void stored(Put ticket, Reply reply) {
+			list(() -> listAfterPut(ticket.getValue(), reply));
 		}
 
 		/**
@@ -544,7 +568,14 @@ final class LockQueue {
 				if (isCurrent()) {
 					LockQueue.this.statistics.held.decrementAndGet();
 				}
-				delete();
+				Waiter next = (isCurrent() && this.lease.isAlive()) ? first() : null;
+				if (next == null || next.kind == Waiter.Kind.NOW) {
+					delete();
+					return;
+				}
+				leave();
+				LockQueue.this.turn = new Turn(this.lease, next);
+				LockQueue.this.turn.replace(this);
 			});
 			return this.released;
 		}
@@ -585,10 +616,14 @@ final class LockQueue {
 			decide();
 		}
 
-		private void delete() {
+		private void leave() {
 			this.state = State.DELETING;
 			this.lease.givenUp.remove(this.key);
 			this.feed.remove(LockQueue.this.name, this);
+		}
+
+		private void delete() {
+			leave();
 			LockQueue.this.lockCalls.delete(this.key, () -> {
 				this.released.complete(null);
 				end();

@@ -25,7 +25,8 @@
  * the deletion of the holder's own ticket. If that ticket is deleted, treat the lease as
  * lost.</li>
  * <li>Delete the ticket when the lock is closed or no caller is waiting anymore. This
- * takes one Raft log entry.</li>
+ * takes one Raft log entry. If a local caller is waiting when the lock is closed, the
+ * same write stores the next ticket, at the end of the queue.</li>
  * </ol>
  * <h2>Invariants</h2>
  * <ol>

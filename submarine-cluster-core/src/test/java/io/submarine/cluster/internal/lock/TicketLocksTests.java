@@ -564,7 +564,7 @@ class TicketLocksTests {
 		var waiter = waiting(this.a, "x");
 		AtomicInteger refused = new AtomicInteger();
 		this.client.beforeApply((command) -> {
-			if (command.hasPut()) {
+			if (command.hasPut() || command.hasTransaction()) {
 				refused.incrementAndGet();
 				throw new NotAppliedException(Reason.STORE_FULL, "the store is full", null);
 			}
