@@ -10,6 +10,7 @@ import java.util.List;
 import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
+import java.util.concurrent.Future;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import java.util.function.Function;
@@ -38,6 +39,7 @@ import io.submarine.cluster.internal.protocol.TaskSchedule;
 import io.submarine.cluster.internal.protocol.TaskView;
 import io.submarine.cluster.internal.state.ClusterStateMachine.Applied;
 import io.submarine.cluster.internal.support.concurrent.Loop;
+import io.submarine.cluster.internal.support.concurrent.Scheduler;
 import io.submarine.cluster.internal.support.concurrent.SimulatedScheduler;
 import io.submarine.cluster.internal.task.Handler;
 import io.submarine.cluster.internal.task.Rates;
@@ -121,7 +123,7 @@ final class TaskSimulation {
 		}
 		batch.getCommandsList()
 			.stream()
-			.filter((each) -> each.hasWork() || each.hasRegister())
+			.filter((each) -> each.hasWork() || each.hasClaim() || each.hasRegister())
 			.forEach(this.commands::add);
 	}
 
@@ -187,6 +189,9 @@ final class TaskSimulation {
 			if (this.inApplication && method.getName().equals("ownTasks")) {
 				return (Executor) Runnable::run;
 			}
+			if (this.inApplication && method.getName().equals("scheduler")) {
+				return waiting(client.scheduler());
+			}
 			Object result = method.invoke(client, arguments);
 			if (this.inApplication && result instanceof CompletableFuture<?> reply) {
 				await("a reply", 2 * LIMIT.toMillis(), reply::isDone);
@@ -195,6 +200,14 @@ final class TaskSimulation {
 		};
 		return (ClusterClient) Proxy.newProxyInstance(ClusterClient.class.getClassLoader(),
 				new Class<?>[] { ClusterClient.class }, handler);
+	}
+
+	private Scheduler waiting(Scheduler scheduler) {
+		InvocationHandler handler = (proxy, method, arguments) -> method.getName().equals("await")
+				? advance(((Duration) arguments[1]).toMillis(), ((Future<?>) arguments[0])::isDone)
+				: method.invoke(scheduler, arguments);
+		return (Scheduler) Proxy.newProxyInstance(Scheduler.class.getClassLoader(), new Class<?>[] { Scheduler.class },
+				handler);
 	}
 
 	void await(String what, long millis, BooleanSupplier condition) {

@@ -28,7 +28,7 @@ public final class CommandText {
 			case DELETE -> isValid(command.getDelete().getKey());
 			case PUBLISH -> isValid(command.getPublish().getEvent());
 			case TRANSACTION -> isValid(command.getTransaction());
-			case TASK_EDIT -> isValid(command.getTaskEdit());
+			case TASK_EDIT -> isValid(command.getTaskEdit()) && isValid(command.getClaim());
 			case RELAY -> isValid(command.getRelay().getOutbox())
 					&& command.getRelay().getRowsList().stream().allMatch((row) -> isValid(row.getOperation()));
 			case WORK -> isValid(command.getWork());

@@ -7,7 +7,6 @@ import io.submarine.cluster.internal.protocol.Done;
 import io.submarine.cluster.internal.protocol.Failure;
 import io.submarine.cluster.internal.protocol.FormatLevel;
 import io.submarine.cluster.internal.protocol.Reply;
-import io.submarine.cluster.internal.protocol.TaskEdit;
 import io.submarine.cluster.internal.protocol.TaskEditResult;
 
 /**
@@ -42,7 +41,7 @@ final class Operations {
 			case CANCEL -> throw canceled(draft, command);
 			case MEMBER_REPORT -> MemberOperations.report(draft, command.getMemberReport());
 			case CONFIGURE -> ConfigureOperation.apply(draft, command.getConfigure());
-			case TASK_EDIT -> edit(draft, command.getTaskEdit(), reply);
+			case TASK_EDIT -> edit(draft, command, reply);
 			case REGISTER -> reply.setRegister(TaskRegistrations.apply(draft, command.getRegister()));
 			case WORK -> reply.setWork(TaskWork.apply(draft, command.getWork()));
 			case RELAY -> reply.setRelay(RelayOperation.apply(draft, command.getRelay(), reserved));
@@ -56,11 +55,14 @@ final class Operations {
 		return reply;
 	}
 
-	private static void edit(Draft draft, TaskEdit edit, Reply.Builder reply) {
-		List<TaskEditResult.Outcome> outcomes = TaskEdits.apply(draft, edit);
+	private static void edit(Draft draft, Command command, Reply.Builder reply) {
+		List<TaskEditResult.Outcome> outcomes = TaskEdits.apply(draft, command.getTaskEdit());
 		if (draft.tasks.isFair()) {
-			reply.setTaskEdit(
-					TaskEditResult.newBuilder().addAllOutcomes(outcomes).setNearlyFull(TaskQuota.isNearlyFull(draft)));
+			TaskEditResult.Builder result = TaskEditResult.newBuilder().addAllOutcomes(outcomes);
+			if (command.hasClaim()) {
+				result.setClaim(TaskWork.apply(draft, command.getClaim()));
+			}
+			reply.setTaskEdit(result.setNearlyFull(TaskQuota.isNearlyFull(draft)));
 		}
 	}
 

@@ -120,6 +120,11 @@ final class Runs {
 			.setQueue(handler.queue());
 	}
 
+	boolean hasFreeThread(Handler handler) {
+		Work.Capacity.Builder capacity = capacity(handler);
+		return capacity.getFree() > 0 || (capacity.getShared() > 0 && freeShared() > 0);
+	}
+
 	private Slots slots(String queue) {
 		return this.queues.computeIfAbsent(queue, (absent) -> new Slots(this.loop, this::freeShared));
 	}

@@ -1,11 +1,17 @@
 package io.submarine.cluster.internal.task;
 
 import java.time.Duration;
+import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Supplier;
 
+import org.jspecify.annotations.Nullable;
+
 import io.submarine.cluster.internal.client.ClusterClient;
+import io.submarine.cluster.internal.protocol.TaskEdit;
 import io.submarine.cluster.internal.protocol.TaskKey;
 import io.submarine.cluster.internal.protocol.TaskKeys;
 import io.submarine.cluster.internal.protocol.TaskSchedule;
@@ -19,6 +25,9 @@ import io.submarine.cluster.internal.support.concurrent.Scheduler;
  */
 public final class TaskEngine {
 
+	/** A larger edit could make the worker's command too large. */
+	private static final int MAX_CLAIMING_EDIT_BYTES = 64 << 10;
+
 	final TaskCalls calls;
 
 	final WorkflowWatch workflows;
@@ -30,6 +39,11 @@ public final class TaskEngine {
 	private final Loop loop;
 
 	private final AtomicBoolean advancing = new AtomicBoolean();
+
+	/**
+	 * The keys of all task handlers that were ever added. Any thread may read this set.
+	 */
+	private final Set<TaskKey> handlers = ConcurrentHashMap.newKeySet();
 
 	private final Runs runs;
 
@@ -94,6 +108,22 @@ public final class TaskEngine {
 		this.loop.execute(() -> this.worker.stored(task));
 	}
 
+	/**
+	 * Tells the worker that an edit is about to be sent.
+	 * @return the call, or {@code null} if the edit stores no task that can start here
+	 */
+	@Nullable Enqueue offer(TaskEdit edit) {
+		if (!TaskKeys.stores(edit) || edit.getSerializedSize() > MAX_CLAIMING_EDIT_BYTES) {
+			return null;
+		}
+		Optional<Enqueue> enqueue = TaskKeys.awakenedBy(edit)
+			.filter(this.handlers::contains)
+			.findFirst()
+			.map(Enqueue::new);
+		enqueue.ifPresent((call) -> this.loop.execute(() -> this.worker.offer(call)));
+		return enqueue.orElse(null);
+	}
+
 	/** Limits the threads that types without a concurrency of their own share. */
 	public void shareRuns(int count) {
 		change(() -> this.runs.share(count));
@@ -106,6 +136,7 @@ public final class TaskEngine {
 		}
 		else {
 			this.monitor.handlerAdded(handler.key().getType());
+			this.handlers.add(handler.key());
 		}
 		change(() -> this.registrar.add(handler));
 	}

@@ -21,10 +21,13 @@ import io.submarine.cluster.internal.client.lease.LeaseKeeper;
 import io.submarine.cluster.internal.protocol.Command;
 import io.submarine.cluster.internal.protocol.Outlook;
 import io.submarine.cluster.internal.protocol.Plan;
+import io.submarine.cluster.internal.protocol.Query;
+import io.submarine.cluster.internal.protocol.Reply;
 import io.submarine.cluster.internal.protocol.StoredTask;
 import io.submarine.cluster.internal.protocol.TaskKey;
 import io.submarine.cluster.internal.protocol.TaskKeys;
 import io.submarine.cluster.internal.protocol.TaskQuery;
+import io.submarine.cluster.internal.protocol.TaskReply;
 import io.submarine.cluster.internal.protocol.TaskResult;
 import io.submarine.cluster.internal.protocol.Work;
 import io.submarine.cluster.internal.protocol.WorkResult;
@@ -62,6 +65,8 @@ final class Worker {
 
 	private final Signals signals;
 
+	private final Carriers carriers;
+
 	private final Runnable onStepEnded;
 
 	private final RandomGenerator random;
@@ -81,6 +86,9 @@ final class Worker {
 
 	/** Whether a request or a deliberate wait is in progress. */
 	private boolean busy;
+
+	/** Whether a deliberate wait is in progress. */
+	private boolean holding;
 
 	/** Whether something has happened since the last request was sent. */
 	private boolean stale;
@@ -109,6 +117,7 @@ final class Worker {
 		this.memberId = memberId;
 		this.monitor = monitor;
 		this.signals = new Signals(calls, loop, this::wake);
+		this.carriers = new Carriers(loop.clock());
 		this.random = calls.client().scheduler().newRandom();
 	}
 
@@ -135,8 +144,31 @@ final class Worker {
 	void stored(TaskKey task) {
 		if (this.registrar.handler(task) != null) {
 			this.first = true;
+			this.carriers.ended(true);
 			wake();
 		}
+	}
+
+	/** Adds the next {@link Work} to an enqueue, if its task could start at once. */
+	void offer(Enqueue enqueue) {
+		this.carriers.offer(enqueue, !this.holding && canStart(enqueue.handler));
+		if (this.carriers.isWaiting()) {
+			step();
+		}
+	}
+
+	private boolean canStart(TaskKey key) {
+		Handler handler = this.registrar.handler(key);
+		return handler != null && this.calls.client().isRunning() && mayClaim(this.lease.current())
+				&& this.runs.hasFreeThread(handler);
+	}
+
+	private boolean mayClaim(@Nullable LeaseKeeper keeper) {
+		return keeper != null && keeper.isHeld() && this.registrar.isWorking();
+	}
+
+	private boolean hasNews() {
+		return this.runs.haveNews() || this.carriers.isWaiting();
 	}
 
 	private void step() {
@@ -147,13 +179,13 @@ final class Worker {
 		boolean running = this.calls.client().isRunning();
 		boolean watching = running && (this.registrar.isWorking() || !this.runs.all().isEmpty());
 		this.signals.follow(watching);
-		if (running && (this.runs.haveNews() || !this.shuttingDown.isEmpty())) {
+		if (running && (hasNews() || !this.shuttingDown.isEmpty())) {
 			work(List.of());
 			return;
 		}
 		completeDrains();
 		if (watching && this.lease.current() != null) {
-			look(this.first);
+			glance(this.first);
 		}
 	}
 
@@ -175,7 +207,7 @@ final class Worker {
 			}
 		}
 		this.runs.results.stream().forEach((result) -> work.addRunning(result.getToken()));
-		if (keeper != null && keeper.isHeld() && this.registrar.isWorking()) {
+		if (mayClaim(keeper)) {
 			this.registrar.queues().forEach((handler) -> work.addCapacities(this.runs.capacity(handler)));
 			work.setShared(this.runs.freeShared());
 		}
@@ -183,16 +215,48 @@ final class Worker {
 	}
 
 	/**
+	 * Reads the outlook from this instance's copy of the data, which needs no round trip.
+	 * The copy may be behind, so it can only prove that a {@link Work} is worth sending.
+	 */
+	private void glance(boolean waited) {
+		if (this.calls.client().localServer() == null) {
+			look(waited);
+			return;
+		}
+		request(outlook(Query.Consistency.LOCAL), (outlook) -> {
+			if (isWanted(outlook)) {
+				follow(outlook.toBuilder().clearRevoked().clearSuperseded().build(), waited, true);
+			}
+			else if (this.stale || hasNews()) {
+				this.first |= waited;
+				step();
+			}
+			else {
+				look(waited);
+			}
+		});
+	}
+
+	/**
 	 * Reads the outlook.
 	 * @param waited whether this worker has already given its rivals a chance
 	 */
 	private void look(boolean waited) {
-		request(this.calls.query("look for tasks", TaskQuery.newBuilder().setOutlook(describe(this.lease.current()))),
-				(reply) -> follow(reply.getOutlook(), waited, true));
+		request(outlook(Query.Consistency.LINEARIZABLE), (outlook) -> follow(outlook, waited, true));
+	}
+
+	private CompletableFuture<Outlook> outlook(Query.Consistency consistency) {
+		return this.calls
+			.query("look for tasks", TaskQuery.newBuilder().setOutlook(describe(this.lease.current())), consistency)
+			.thenApply(TaskReply::getOutlook);
+	}
+
+	private static boolean isWanted(Outlook outlook) {
+		return outlook.getReady() || outlook.getOffersCount() > 0;
 	}
 
 	private void work(List<Plan> offers) {
-		long wait = this.runs.nanosToGatherResults();
+		long wait = nanosToGather(offers);
 		if (wait > 0) {
 			this.timer.cancel();
 			this.timer = this.loop.schedule(this::step, wait);
@@ -208,8 +272,7 @@ final class Worker {
 			.addAllPlans(plans)
 			.addAllStarting(starting)
 			.addAllShuttingDown(announced);
-		request(this.calls.write("claim tasks", Command.newBuilder().setWork(work)), (reply) -> {
-			WorkResult result = reply.getWork();
+		send(work, (result) -> {
 			this.runs.results.acknowledge(results.size(), result.getRefusedList());
 			announced.forEach(this.shuttingDown::remove);
 			// A run that was revoked in the meantime must not start.
@@ -233,7 +296,38 @@ final class Worker {
 		});
 	}
 
+	/** Jobs and the next stages of workflows do not wait for an enqueue. */
+	private long nanosToGather(List<Plan> offers) {
+		if (this.carriers.isWaiting()) {
+			return 0;
+		}
+		boolean urgent = !offers.isEmpty() || this.runs.results.isEmpty()
+				|| this.runs.results.stream().anyMatch((each) -> each.getKey().getNumber() != 0);
+		return Math.max(this.runs.nanosToGatherResults(), urgent ? 0 : this.carriers.nanosUntilNext());
+	}
+
+	private void send(Work.Builder work, Consumer<WorkResult> then) {
+		Enqueue enqueue = this.carriers.load(work);
+		if (enqueue == null) {
+			request(this.calls.write("claim tasks", Command.newBuilder().setWork(work)).thenApply(Reply::getWork),
+					then);
+			return;
+		}
+		request(enqueue.reply, (reply) -> {
+			this.carriers.ended(true);
+			then.accept(reply.getTaskEdit().getClaim());
+		}, () -> {
+			// A full quota, which refuses the edit, must not slow down the worker.
+			this.carriers.ended(false);
+			step();
+		});
+	}
+
 	private <T> void request(CompletableFuture<T> response, Consumer<T> then) {
+		request(response, then, () -> holdFor(Duration.ofMillis(200), this::step));
+	}
+
+	private <T> void request(CompletableFuture<T> response, Consumer<T> then, Runnable retry) {
 		this.busy = true;
 		this.stale = false;
 		this.first = false;
@@ -245,14 +339,17 @@ final class Worker {
 			}
 			logger.debug("A request of the worker has failed, and will be repeated", failure);
 			completeDrains();
-			holdFor(Duration.ofMillis(200), this::step);
+			retry.run();
 		}));
 	}
 
 	private void holdFor(Duration delay, Runnable next) {
+		this.carriers.decline();
 		this.busy = true;
+		this.holding = true;
 		this.loop.schedule(() -> {
 			this.busy = false;
+			this.holding = false;
 			next.run();
 		}, delay);
 	}
@@ -266,8 +363,8 @@ final class Worker {
 		this.runs.stop(outlook);
 		this.latest = outlook;
 		this.latestNanos = this.calls.nanoTime();
-		boolean wanted = outlook.getReady() || outlook.getOffersCount() > 0;
-		boolean hasResults = this.runs.haveNews();
+		boolean wanted = isWanted(outlook);
+		boolean hasResults = hasNews();
 		if (!progress && wanted) {
 			holdFor(Duration.ofMillis(Signals.FIRST_PAUSE_MILLIS), this::step);
 		}

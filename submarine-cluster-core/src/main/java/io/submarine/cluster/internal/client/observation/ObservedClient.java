@@ -44,15 +44,23 @@ public final class ObservedClient {
 	}
 
 	public CompletableFuture<Reply> write(String what, Command command, Duration timeout) {
+		return write(command, (complete) -> send(what, complete, timeout));
+	}
+
+	/**
+	 * Observes a write that the caller sends.
+	 * @param sender receives the command with the headers of the observation
+	 */
+	public CompletableFuture<Reply> write(Command command, Function<Command, CompletableFuture<Reply>> sender) {
 		if (this.registry.isNoop()) {
-			return send(what, command, timeout);
+			return sender.apply(command);
 		}
 		Map<String, String> headers = new HashMap<>();
 		Observation observation = command.hasPublish()
 				? observations().publish(command.getPublish().getEvent(), headers)
 				: command.hasTaskEdit() ? editObservation(command.getTaskEdit(), headers)
 						: observations().write(operation(command), headers);
-		return observe(observation, () -> send(what, EventHeaders.add(command, headers), timeout), Reply::getRevision);
+		return observe(observation, () -> sender.apply(EventHeaders.add(command, headers)), Reply::getRevision);
 	}
 
 	private CompletableFuture<Reply> send(String what, Command command, Duration timeout) {

@@ -1,7 +1,11 @@
 package io.submarine.cluster.internal.support.concurrent;
 
 import java.time.Duration;
+import java.util.concurrent.ExecutionException;
 import java.util.concurrent.Executor;
+import java.util.concurrent.Future;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
 import java.util.random.RandomGenerator;
 
 /**
@@ -23,6 +27,22 @@ public interface Scheduler {
 	 * and does so if the thread is interrupted.
 	 */
 	void park(Duration duration);
+
+	/**
+	 * Blocks the calling thread until a future has completed or the time has elapsed.
+	 * Returns early if the thread is interrupted, and ignores the outcome of the future.
+	 */
+	default void await(Future<?> future, Duration limit) {
+		try {
+			future.get(limit.toNanos(), TimeUnit.NANOSECONDS);
+		}
+		catch (InterruptedException ex) {
+			Thread.currentThread().interrupt();
+		}
+		catch (ExecutionException | TimeoutException ex) {
+			// The caller checks the future.
+		}
+	}
 
 	/**
 	 * Creates a random number generator for jitter and load distribution. The generator
