@@ -75,4 +75,9 @@ record CommandWriter(LogAppender appender, Replica replica, Instances instances,
 		// The other instances need no notice of a commit.
 	}
 
+	@Override
+	public boolean gathersCallers() {
+		return true;
+	}
+
 }

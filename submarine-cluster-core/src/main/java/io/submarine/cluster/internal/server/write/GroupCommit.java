@@ -59,6 +59,9 @@ public final class GroupCommit {
 	@GuardedBy("this")
 	private final RejectedFlows rejectedFlows;
 
+	@GuardedBy("this")
+	private final Gathering gathering = new Gathering();
+
 	/**
 	 * The number of commands that are queued or in flight. {@link #pendingBytes} is their
 	 * total size.
@@ -94,8 +97,8 @@ public final class GroupCommit {
 	private long proposedNanos;
 
 	/**
-	 * Whether a task is scheduled on the loop to propose the queued commands once
-	 * {@link #spacingNanos} has elapsed.
+	 * Whether a task is scheduled on the loop to propose the queued commands once their
+	 * wait has elapsed.
 	 */
 	@GuardedBy("this")
 	private boolean scheduled;
@@ -285,8 +288,8 @@ public final class GroupCommit {
 			return List.of();
 		}
 		long now = this.loop.clock().nanoTime();
-		long early = this.proposedNanos + this.spacingNanos - now;
-		if (this.inFlight > 0 && early > 0) {
+		long early = (this.inFlight > 0) ? this.proposedNanos + this.spacingNanos - now : gatheringNanos(now);
+		if (early > 0) {
 			this.scheduled = this.scheduled || !this.loop.schedule(this::proposeScheduled, early).isDropped();
 			return List.of();
 		}
@@ -318,6 +321,13 @@ public final class GroupCommit {
 			this.inFlight++;
 		}
 		return Collections.unmodifiableList(batch);
+	}
+
+	/** A queue that fills a log entry has nothing to wait for. */
+	@GuardedBy("this")
+	private long gatheringNanos(long now) {
+		return (this.pendingBytes < this.limits.maxBatchBytes()) ? this.gathering.delayNanos(this.queue.size(), now)
+				: 0;
 	}
 
 	@GuardedBy("this")
@@ -444,7 +454,7 @@ public final class GroupCommit {
 		 */
 		public void applied(List<Reply> replies) {
 			if (this.ended.compareAndSet(false, true)) {
-				removeFromInFlight();
+				removeFromInFlight(GroupCommit.this.host.gathersCallers());
 				for (int i = 0; i < this.commands.size(); i++) {
 					this.commands.get(i).complete(replies.get(i));
 				}
@@ -459,7 +469,7 @@ public final class GroupCommit {
 		public void failed(Refusal refusal) {
 			if (this.ended.compareAndSet(false, true)) {
 				List<PendingCommand> later = removeLaterCommands(refusal);
-				removeFromInFlight();
+				removeFromInFlight(false);
 				this.commands.forEach((command) -> command.refuse(refusal));
 				later.forEach((command) -> command.refuse(RejectedFlows.forLaterCommands(refusal)));
 				notifyIfIdle();
@@ -481,10 +491,15 @@ public final class GroupCommit {
 			}
 		}
 
-		private void removeFromInFlight() {
+		private void removeFromInFlight(boolean gather) {
 			synchronized (GroupCommit.this) {
 				GroupCommit.this.inFlight--;
 				this.commands.forEach(GroupCommit.this::forget);
+				if (gather) {
+					long now = GroupCommit.this.loop.clock().nanoTime();
+					GroupCommit.this.gathering.applied(this.commands.size(), GroupCommit.this.queue.size(),
+							now - GroupCommit.this.proposedNanos, now);
+				}
 				GroupCommit.this.notifyAll();
 			}
 			propose();
@@ -559,6 +574,14 @@ public final class GroupCommit {
 		 * Called when all commands have completed and none are queued or in flight.
 		 */
 		void idle();
+
+		/**
+		 * Returns whether a log entry may wait for the callers of the previous one (see
+		 * {@link Gathering}). This requires that only one log entry is in flight.
+		 */
+		default boolean gathersCallers() {
+			return false;
+		}
 
 	}
 
