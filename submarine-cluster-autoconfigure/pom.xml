@@ -94,6 +94,18 @@
 			<artifactId>spring-boot-autoconfigure</artifactId>
 		</dependency>
 		<dependency>
+			<groupId>org.postgresql</groupId>
+			<artifactId>postgresql</artifactId>
+			<optional>true</optional>
+		</dependency>
+		<!-- The compiler reads the annotations of PostgreSQL's driver. -->
+		<dependency>
+			<groupId>org.checkerframework</groupId>
+			<artifactId>checker-qual</artifactId>
+			<version>3.55.1</version>
+			<scope>provided</scope>
+		</dependency>
+		<dependency>
 			<groupId>org.springframework.boot</groupId>
 			<artifactId>spring-boot-health</artifactId>
 			<optional>true</optional>
@@ -368,11 +380,6 @@
 			<scope>test</scope>
 		</dependency>
 		<dependency>
-			<groupId>org.postgresql</groupId>
-			<artifactId>postgresql</artifactId>
-			<scope>test</scope>
-		</dependency>
-		<dependency>
 			<groupId>org.mariadb.jdbc</groupId>
 			<artifactId>mariadb-java-client</artifactId>
 			<scope>test</scope>
@@ -462,6 +469,9 @@
 				<groupId>org.apache.maven.plugins</groupId>
 				<artifactId>maven-dependency-plugin</artifactId>
 				<configuration>
+					<ignoredUnusedDeclaredDependencies>
+						<dependency>org.checkerframework:checker-qual</dependency>
+					</ignoredUnusedDeclaredDependencies>
 					<!-- Only tests use these libraries, which are transitive dependencies of Jackson, JRaft and the core. -->
 					<ignoredUsedUndeclaredDependencies>
 						<dependency>com.fasterxml.jackson.core:jackson-annotations</dependency>

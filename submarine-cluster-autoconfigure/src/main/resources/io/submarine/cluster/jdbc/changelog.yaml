@@ -2,7 +2,7 @@
 # Liquibase rejects a change set whose file has changed, so every change of a schema file needs new IDs.
 databaseChangeLog:
   - changeSet:
-      id: create-log-tables-postgresql-5
+      id: create-log-tables-postgresql-6
       author: submarine-cluster
       dbms: postgresql
       changes:

@@ -13,6 +13,7 @@ CREATE TABLE IF NOT EXISTS submarine_log (
 	writer BIGINT NOT NULL,
 	time_ms BIGINT NOT NULL,
 	content BYTEA NOT NULL,
+	confirmed BOOLEAN NOT NULL DEFAULT TRUE,
 	PRIMARY KEY (name, idx)
 );
 
@@ -42,13 +43,52 @@ ALTER TABLE submarine_outbox ADD COLUMN IF NOT EXISTS task BIGINT, ADD COLUMN IF
 CREATE INDEX IF NOT EXISTS submarine_outbox_task ON submarine_outbox (task, seq) WHERE task IS NOT NULL;
 CREATE INDEX IF NOT EXISTS submarine_outbox_group ON submarine_outbox (task_group, seq) WHERE task_group IS NOT NULL;
 
--- Returns the next index of the log. As a volatile function, it sees the rows that were committed while its caller
--- waited for its advisory lock. The arguments are the name, the index and tag of a known row, and the writer.
--- Unlike an SQL function, it keeps its plan, which must still use the index after the log has grown.
-CREATE OR REPLACE FUNCTION submarine_next(VARCHAR, BIGINT, BIGINT, BIGINT) RETURNS BIGINT
-LANGUAGE plpgsql VOLATILE SET enable_seqscan = off AS '
-	BEGIN RETURN (SELECT MAX(idx + 1) FROM submarine_log WHERE name = $1 AND idx >= $2
-	HAVING SUM(CASE WHEN idx = $2 AND tag = $3 THEN 1 WHEN writer = $4 THEN 2 ELSE 0 END) = 1); END';
+ALTER TABLE submarine_log ADD COLUMN IF NOT EXISTS confirmed BOOLEAN NOT NULL DEFAULT TRUE;
+
+-- Appends a row to the log, if the anchor row exists and no row of the same writer follows it.
+-- The first transaction takes the turn and inserts the row. It does not wait for the disk, so writers share a flush.
+-- The second one confirms the rows of the writer, and its flush covers all earlier rows. Instances read the log only
+-- up to the last confirmed row. The third one notifies them, and is separate because it takes a server-wide lock.
+-- The result includes the small rows between the anchor and the new row, which spares the writer a query.
+-- The key of the turn contains the ID of the table, because all schemas of a database share advisory locks.
+-- Plans are kept, and must still use the index after the log has grown.
+CREATE OR REPLACE PROCEDURE submarine_append(log_name VARCHAR, anchor BIGINT, anchor_tag BIGINT, row_tag BIGINT,
+	row_writer BIGINT, row_content BYTEA, channel TEXT, INOUT row_index BIGINT, INOUT row_time BIGINT,
+	INOUT earlier_rows BIGINT[], INOUT earlier_contents BYTEA[]) LANGUAGE plpgsql AS '
+	DECLARE setting TEXT;
+	BEGIN
+		IF current_setting(''transaction_isolation'') <> ''read committed'' THEN
+			COMMIT;
+			SET TRANSACTION ISOLATION LEVEL READ COMMITTED;
+		END IF;
+		setting := set_config(''enable_seqscan'', ''off'', true) || set_config(''synchronous_commit'', ''off'', true);
+		PERFORM pg_advisory_xact_lock(tableoid::int, hashtext(name)) FROM submarine_head WHERE name = log_name;
+		INSERT INTO submarine_log (name, idx, tag, writer, time_ms, content, confirmed)
+			SELECT log_name, MAX(idx + 1), row_tag, row_writer, EXTRACT(EPOCH FROM clock_timestamp()) * 1000, row_content, FALSE
+			FROM submarine_log WHERE name = log_name AND idx >= anchor AND FOUND
+			HAVING SUM(CASE WHEN idx = anchor AND tag = anchor_tag THEN 1 WHEN writer = row_writer THEN 2 ELSE 0 END) = 1
+			ON CONFLICT (name, idx) DO NOTHING RETURNING idx, time_ms INTO row_index, row_time;
+		COMMIT AND CHAIN;
+		setting := set_config(''enable_seqscan'', ''off'', true) || set_config(''client_min_messages'', ''warning'', true);
+		IF current_setting(''synchronous_commit'') IN (''off'', ''local'') THEN
+			setting := set_config(''synchronous_commit'', ''on'', true);
+		END IF;
+		UPDATE submarine_log SET confirmed = TRUE WHERE name = log_name AND idx > anchor AND writer = row_writer;
+		IF row_index IS NOT NULL AND NOT FOUND THEN
+			RAISE ''the new row of submarine_log cannot be updated'';
+		END IF;
+		COMMIT;
+		IF row_index IS NOT NULL AND channel <> '''' THEN
+			PERFORM pg_notify(channel, row_writer || '' '' || row_index);
+			COMMIT;
+		END IF;
+		IF row_index - anchor BETWEEN 2 AND 64 THEN
+			setting := set_config(''enable_seqscan'', ''off'', true);
+			SELECT array_agg(ARRAY[idx, tag, writer, time_ms] ORDER BY idx), array_agg(content ORDER BY idx)
+				INTO earlier_rows, earlier_contents FROM submarine_log
+				WHERE name = log_name AND idx > anchor AND idx < row_index AND OCTET_LENGTH(content) <= 16384;
+		END IF;
+	END';
 
 -- Supabase serves tables over HTTP to the roles anon and authenticated, and grants them every new table. The tables
 -- contain sessions, so this statement revokes those privileges. The lock lets several instances run it at the same time.

@@ -164,6 +164,17 @@ final class SqlLogSimulation {
 				this.loop.schedule(this.database::deliverLateStatements,
 						this.random.nextBoolean() ? upTo(50) : duration);
 			}
+			case UNFINISHED_APPEND -> {
+				store.dieBeforeNextConfirmation();
+				instance.write();
+				// Only a later append can then confirm the row.
+				this.loop.schedule(() -> instance.process.scheduler.pause(duration), upTo(3));
+			}
+			case DATABASE_CRASH -> {
+				this.instances.forEach((each) -> each.process.store.dieBeforeNextConfirmation());
+				instance.write();
+				this.loop.schedule(this.database::crash, upTo(30));
+			}
 			case UNCONFIRMED_COMMITS, FAILOVER -> {
 				this.database.loseStandby();
 				instance.write();
@@ -304,7 +315,7 @@ final class SqlLogSimulation {
 	private enum Fault {
 
 		CRASH, FREEZE, OUTAGE, PARTITION, LOST_RESPONSE, LATE_STATEMENT, UNCONFIRMED_COMMITS, FAILOVER, FORMER_PRIMARY,
-		ROWS_OUT_OF_ORDER, RESTORE, CLOCK_STEP, COMPACTION, BEHIND
+		ROWS_OUT_OF_ORDER, RESTORE, CLOCK_STEP, COMPACTION, BEHIND, UNFINISHED_APPEND, DATABASE_CRASH
 
 	}
 

@@ -1,6 +1,7 @@
 package io.submarine.cluster.internal.jdbc;
 
 import java.sql.SQLException;
+import java.util.function.LongConsumer;
 
 import javax.sql.DataSource;
 
@@ -84,10 +85,10 @@ final class Connections {
 	/**
 	 * Starts to listen, unless that would take another connection from the application.
 	 */
-	synchronized void listen(String cluster, Runnable callback) {
+	synchronized void listen(String cluster, long writer, LongConsumer callback) {
 		stopListening();
 		if (this.copyable && this.reads.mayBePostgres()) {
-			this.notifications = new Notifications(pool("listen"), cluster, callback);
+			this.notifications = new Notifications(pool("listen"), cluster, writer, callback);
 			this.notifications.start();
 		}
 	}

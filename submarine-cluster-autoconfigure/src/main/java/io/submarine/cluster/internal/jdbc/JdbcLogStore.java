@@ -4,10 +4,10 @@ import java.sql.ResultSet;
 import java.sql.SQLException;
 import java.sql.SQLSyntaxErrorException;
 import java.time.Duration;
-import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.function.Consumer;
+import java.util.function.LongConsumer;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
 
@@ -173,18 +173,20 @@ public final class JdbcLogStore implements LogStore {
 	}
 
 	@Override
-	public Written append(RowId anchor, long tag, long writer, ByteString content) {
+	public Written append(RowId anchor, long tag, long writer, ByteString content, boolean announce) {
 		Statements writes = connections().writes;
-		boolean blocked = this.appendFailed && call(writes, false, (sql) -> remainsBlocked(writes, sql));
+		boolean blocked = this.appendFailed && call(writes, false, (sql) -> isHeadLocked(writes, sql));
 		return call(writes, true, (sql) -> {
 			this.appendFailed = true;
 			try {
-				Written written = writes.tryInsert(sql.append,
-						sql.appendParameters(this.name, anchor, tag, writer, content.toByteArray()));
+				Written written = new LogAppend(this.name, anchor, tag, writer, content, announce).execute(writes, sql);
 				this.appendFailed = false;
 				return written;
 			}
 			catch (SQLException ex) {
+				if (LogAppend.mayHaveInserted(sql, ex)) {
+					throw new LogStoreException(SqlFailure.of(ex).problem(), explain(ex), true, ex);
+				}
 				throw (blocked && SqlFailure.of(ex) == SqlFailure.TIMEOUT)
 						? SqlFailure.HEAD_LOCKED.exception(String.valueOf(ex.getMessage()), ex) : ex;
 			}
@@ -192,17 +194,11 @@ public final class JdbcLogStore implements LogStore {
 	}
 
 	/**
-	 * Terminates the stalled appends on PostgreSQL, and returns whether another session
-	 * holds the head row on MySQL, where the timeout of an append does not name its
-	 * cause.
+	 * Returns whether another session holds the head row on MySQL, where the timeout of
+	 * an append does not name its cause.
 	 */
-	private boolean remainsBlocked(Statements writes, LogSql sql) throws SQLException {
-		// A user who may not terminate sessions must still be able to append.
+	private boolean isHeadLocked(Statements writes, LogSql sql) throws SQLException {
 		this.appendFailed = false;
-		if (sql.schema.isPostgres() && writes.finds(Postgres.TERMINATE_STALLED_APPENDS, this.name)) {
-			logger.warn("Cluster '{}' has terminated the database session of a frozen or unreachable instance, "
-					+ "because its unfinished write blocked all other instances.", displayName(this.name));
-		}
 		try {
 			return sql.schema.isMySql() && !writes.finds(LogSql.UNLOCKED_HEAD, this.name);
 		}
@@ -216,27 +212,7 @@ public final class JdbcLogStore implements LogStore {
 	public List<LogRow> poll(long anchorIndex) {
 		Connections opened = connections();
 		opened.maintenance.disconnectIfIdle();
-		return call(opened.reads, false, (sql) -> {
-			List<LogRow> rows = opened.reads.query(sql.poll, JdbcLogStore::logRow,
-					LogSql.pollParameters(this.name, anchorIndex));
-			if (rows.isEmpty()) {
-				throw SqlFailure.NO_TABLE
-					.exception("submarine_head has no row with the name '%s'".formatted(this.name));
-			}
-			// Without matching log rows, the outer join returns one row of nulls.
-			rows.removeIf((row) -> row.id().index() == 0);
-			rows.sort(Comparator.comparingLong((row) -> row.id().index()));
-			return rows;
-		});
-	}
-
-	private static LogRow logRow(ResultSet row) throws SQLException {
-		if (row.getBoolean(1)) {
-			throw SqlFailure.READ_ONLY.exception(LogSql.REPLICA_DETAIL);
-		}
-		byte[] content = row.getBytes(6);
-		return new LogRow(new RowId(row.getLong(2), row.getLong(3)), row.getLong(4), row.getLong(5),
-				(content != null) ? UnsafeByteOperations.unsafeWrap(content) : null, row.getInt(7));
+		return call(opened.reads, false, (sql) -> new LogPoll(this.name, anchorIndex).execute(opened.reads, sql));
 	}
 
 	@Override
@@ -330,13 +306,11 @@ public final class JdbcLogStore implements LogStore {
 	}
 
 	@Override
-	public void announce() {
+	public void announce(long writer, long index) {
 		Statements writes = connections().writes;
 		if (writes.isDirect()) {
-			call(writes, false, (sql) -> {
-				writes.execute("NOTIFY " + Notifications.channel(this.name));
-				return sql;
-			});
+			call(writes, false, (sql) -> writes.finds("SELECT pg_notify(?, ?)", Notifications.channel(this.name),
+					writer + " " + index));
 		}
 	}
 
@@ -346,8 +320,8 @@ public final class JdbcLogStore implements LogStore {
 	}
 
 	@Override
-	public void listen(Runnable onAnnounced) {
-		connections().listen(this.name, onAnnounced);
+	public void listen(long writer, LongConsumer onAnnounced) {
+		connections().listen(this.name, writer, onAnnounced);
 	}
 
 	@Override
@@ -374,6 +348,9 @@ public final class JdbcLogStore implements LogStore {
 		}
 		catch (SQLException ex) {
 			throw translate(ex, sent);
+		}
+		catch (LogStoreException ex) {
+			throw ex;
 		}
 		catch (RuntimeException ex) {
 			statements.disconnect();

@@ -1,7 +1,6 @@
 package io.submarine.cluster.internal.jdbc;
 
 import io.submarine.cluster.internal.sqllog.LogStore;
-import io.submarine.cluster.internal.sqllog.RowId;
 
 /**
  * The statements of the log in the dialect of one database.
@@ -20,6 +19,11 @@ final class LogSql {
 			SELECT idx, tag FROM submarine_log WHERE name = ? AND idx >= ?
 				AND EXISTS (SELECT 1 FROM submarine_log WHERE name = ? AND idx = ? AND tag = ?)
 			ORDER BY name DESC, idx DESC LIMIT 1""";
+
+	/** Finds a confirmed row from an index on, provided that a row has the given tag. */
+	static final String CONFIRMED_FROM = """
+			SELECT 1 FROM submarine_log WHERE name = ? AND idx >= ? AND confirmed
+			AND EXISTS (SELECT 1 FROM submarine_log WHERE name = ? AND idx = ? AND tag = ?) ORDER BY idx LIMIT 1""";
 
 	static final String CHUNK = "SELECT content FROM submarine_snapshot WHERE name = ? AND idx = ? AND tag = ? AND chunk = ?";
 
@@ -66,10 +70,8 @@ final class LogSql {
 
 	/**
 	 * Takes a lock so that appends take turns. The primary key alone keeps the indexes
-	 * unique. PostgreSQL uses an advisory lock, which a forgotten transaction cannot hold
-	 * by accident. Its key contains the table's ID, because all schemas of a database
-	 * share these locks. MySQL lets an administrator write to a replica, so the statement
-	 * checks for one.
+	 * unique. On PostgreSQL, a procedure does the work. MySQL lets an administrator write
+	 * to a replica, so the statement checks for one.
 	 */
 	final String append;
 
@@ -92,26 +94,21 @@ final class LogSql {
 		String logConflict = schema.onConflict("name, idx");
 		String snapshotConflict = schema.onConflict("name, idx, tag, chunk");
 		this.insertHead = "INSERT INTO submarine_head (name) VALUES (?)" + schema.onConflict("name");
-		String postgresRow = """
-				SELECT name, n, ?, ?, %s, ?
-				FROM (SELECT name, pg_advisory_xact_lock(tableoid::int, hashtext(name))
-					FROM submarine_head WHERE name = ?) h, submarine_next(name, ?, ?, ?) n
-				WHERE n > 0""".formatted(now);
-		String otherRow = """
+		// The rows are sorted by the caller, because MySQL would sort them on disk.
+		this.poll = """
+				SELECT %s, idx, tag, writer, time_ms, CASE WHEN idx > ?
+				AND OCTET_LENGTH(content) <= CASE WHEN idx <= ? THEN %s ELSE %s END THEN content END, OCTET_LENGTH(content), %s
+				FROM submarine_head h LEFT JOIN submarine_log l ON l.name = ? AND idx BETWEEN ? AND ?
+				WHERE h.name = ?"""
+			.formatted(this.replica, FIRST_ROW_BYTES, LATER_ROW_BYTES, schema.isPostgres() ? "confirmed" : "TRUE");
+		String row = """
 				SELECT MAX(h.name), MAX(idx + 1), ?, ?, %s, ?
 				FROM submarine_head h %s submarine_log l ON l.name = h.name WHERE h.name = ? AND idx >= ?
 				HAVING SUM(CASE WHEN idx = ? AND tag = ? THEN 1 WHEN writer = ? THEN 2 ELSE 0 END) = 1%s""".formatted(
 				now, schema.isMySql() ? "STRAIGHT_JOIN" : "JOIN",
 				schema.isMySql() ? " AND NOT %s FOR UPDATE".formatted(this.replica) : "");
-		this.append = INTO_LOG
-				+ (schema.isPostgres() ? postgresRow + logConflict + " RETURNING idx, time_ms" : otherRow);
-		// The rows are sorted by the caller, because MySQL would sort them on disk.
-		this.poll = """
-				SELECT %s, idx, tag, writer, time_ms, CASE WHEN idx > ?
-					AND OCTET_LENGTH(content) <= CASE WHEN idx <= ? THEN %s ELSE %s END THEN content END, OCTET_LENGTH(content)
-				FROM submarine_head h LEFT JOIN submarine_log l ON l.name = ? AND idx BETWEEN ? AND ?
-				WHERE h.name = ?"""
-			.formatted(this.replica, FIRST_ROW_BYTES, LATER_ROW_BYTES);
+		this.append = schema.isPostgres() ? "CALL submarine_append(?, ?, ?, ?, ?, ?, ?, NULL, NULL, NULL, NULL)"
+				: INTO_LOG + row;
 		this.insertChunk = INTO_SNAPSHOT + "VALUES (?, ?, ?, ?, ?)" + snapshotConflict;
 		this.seal = INTO_SNAPSHOT + """
 				SELECT name, idx, tag, -1, '' FROM submarine_snapshot WHERE name = ? AND idx = ? AND tag = ?
@@ -125,12 +122,6 @@ final class LogSql {
 	static Object[] pollParameters(String name, long anchorIndex) {
 		return new Object[] { anchorIndex, anchorIndex + FIRST_ROWS, name, anchorIndex,
 				anchorIndex + LogStore.POLL_ROWS, name };
-	}
-
-	Object[] appendParameters(String name, RowId anchor, long tag, long writer, byte[] content) {
-		return this.schema.isPostgres()
-				? new Object[] { tag, writer, content, name, anchor.index(), anchor.tag(), writer }
-				: new Object[] { tag, writer, content, name, anchor.index(), anchor.index(), anchor.tag(), writer };
 	}
 
 }

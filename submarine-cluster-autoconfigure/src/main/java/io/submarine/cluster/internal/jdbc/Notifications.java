@@ -4,7 +4,11 @@ import java.sql.Connection;
 import java.sql.SQLException;
 import java.sql.Statement;
 import java.time.Duration;
+import java.util.List;
 import java.util.concurrent.locks.LockSupport;
+import java.util.function.LongConsumer;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
 
 import io.submarine.cluster.internal.support.concurrent.DaemonThreads;
 import io.submarine.cluster.internal.support.concurrent.Loggers;
@@ -25,13 +29,17 @@ final class Notifications {
 
 	private static final Duration RETRY_DELAY = Duration.ofSeconds(2);
 
+	private static final Pattern PAYLOAD = Pattern.compile("(?<writer>\\S+) (?<index>\\d{1,18})");
+
 	private final Thread thread = DaemonThreads.create("submarine-cluster-notifications", this::run);
 
 	private final ConnectionSource connections;
 
 	private final String channel;
 
-	private final Runnable callback;
+	private final String writer;
+
+	private final LongConsumer callback;
 
 	private volatile @Nullable Session session;
 
@@ -39,14 +47,15 @@ final class Notifications {
 
 	private volatile boolean stopped;
 
-	Notifications(ConnectionSource connections, String cluster, Runnable callback) {
+	Notifications(ConnectionSource connections, String cluster, long writer, LongConsumer callback) {
 		this.connections = connections;
 		this.channel = channel(cluster);
+		this.writer = Long.toString(writer);
 		this.callback = callback;
 	}
 
 	/**
-	 * Returns a valid identifier. Clusters that share a channel only poll more often.
+	 * Returns a valid identifier. Clusters that share a channel can notice rows later.
 	 */
 	static String channel(String cluster) {
 		return "submarine_" + Integer.toHexString(cluster.hashCode());
@@ -96,9 +105,12 @@ final class Notifications {
 					statement.execute("LISTEN " + this.channel);
 				}
 				this.listening = true;
-				while (Postgres.awaitNotification(connection, KEEPALIVE_MILLIS)) {
-					this.callback.run();
+				List<String> payloads;
+				do {
+					payloads = PostgresDriver.awaitNotifications(connection, KEEPALIVE_MILLIS);
+					payloads.forEach(this::received);
 				}
+				while (!payloads.isEmpty());
 			}
 		}
 		finally {
@@ -108,6 +120,13 @@ final class Notifications {
 			if (!this.stopped) {
 				opened.close();
 			}
+		}
+	}
+
+	private void received(String payload) {
+		Matcher parts = PAYLOAD.matcher(payload);
+		if (parts.matches() && !parts.group("writer").equals(this.writer)) {
+			this.callback.accept(Long.parseLong(parts.group("index")));
 		}
 	}
 

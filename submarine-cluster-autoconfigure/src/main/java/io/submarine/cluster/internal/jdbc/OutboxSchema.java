@@ -52,8 +52,7 @@ final class OutboxSchema {
 		Schema schema = statements.connect().schema;
 		List<String> ddl = schema.ddl().stream().filter((each) -> each.contains("submarine_outbox")).toList();
 		if (schema.isPostgres()) {
-			Postgres.checkNoRestore(statements);
-			statements.withStatement((statement) -> statement.execute(forPostgres(ddl)));
+			Postgres.changeSchema(statements, ddl);
 		}
 		else if (schema.isMySql()) {
 			statements.withStatement((statement) -> applyToMySql(statement, ddl));
@@ -63,17 +62,6 @@ final class OutboxSchema {
 				statements.withStatement((statement) -> execute(statement, ddl));
 			}
 		}
-	}
-
-	/**
-	 * One transaction, so that Supabase's roles never have access to the table, and so
-	 * that its locks do not depend on a further message of this instance.
-	 */
-	private static String forPostgres(List<String> ddl) {
-		return """
-				DO $outbox$ BEGIN PERFORM pg_advisory_xact_lock(hashtext('submarine-cluster-schema'));
-				PERFORM set_config('lock_timeout', '500ms', true); %s; COMMIT; END $outbox$"""
-			.formatted(String.join(";\n", ddl));
 	}
 
 	private static boolean applyToMySql(Statement statement, List<String> ddl) throws SQLException {

@@ -1,16 +1,11 @@
 package io.submarine.cluster.internal.jdbc;
 
 import java.sql.Connection;
-import java.sql.PreparedStatement;
-import java.sql.ResultSet;
 import java.sql.SQLException;
 import java.sql.SQLWarning;
 import java.sql.Statement;
 import java.util.ArrayList;
 import java.util.List;
-
-import io.submarine.cluster.internal.sqllog.Written;
-import org.jspecify.annotations.Nullable;
 
 /**
  * The statements that only PostgreSQL needs.
@@ -28,40 +23,14 @@ public final class Postgres {
 			+ " CASE WHEN current_setting('synchronous_commit') IN ('off', 'local')"
 			+ " THEN set_config('synchronous_commit', 'on', true) END";
 
-	/**
-	 * Ends the append that holds the lock of the given cluster while it waits for a
-	 * frozen or unreachable client. The commit needs the client's last message, and the
-	 * server has no timeout for that wait. The holder is found by the key of the lock,
-	 * because tracing tools and proxies change the text of statements. Without further
-	 * privileges, the statement sees only the sessions of the same user.
-	 */
-	static final String TERMINATE_STALLED_APPENDS = """
-			SELECT pg_terminate_backend(a.pid)
-			FROM submarine_head h, pg_locks l JOIN pg_stat_activity a ON a.pid = l.pid AND a.datid = l.database
-			WHERE h.name = ? AND l.locktype = 'advisory' AND l.granted
-				AND l.classid = h.tableoid AND l.objid = hashtext(h.name)::oid AND l.objsubid = 2
-				AND a.datname = current_database() AND a.state = 'active' AND a.wait_event = 'ClientRead'
-				AND a.query_start < clock_timestamp() - INTERVAL '2 seconds'""";
-
-	private static final String DRIVER_CONNECTION = "org.postgresql.PGConnection";
+	private static final boolean HAS_DRIVER = Postgres.class.getResource("/org/postgresql/PGConnection.class") != null;
 
 	private Postgres() {
 	}
 
-	/**
-	 * Returns whether the connection has a session of its own. A pooler such as PgBouncer
-	 * reports an invented process ID to the driver.
-	 */
+	/** Returns whether the connection has a session of its own, unlike with a pooler. */
 	static boolean isDirect(Connection connection) throws SQLException {
-		try (Statement statement = connection.createStatement();
-				ResultSet result = statement.executeQuery("SELECT pg_backend_pid()")) {
-			Class<?> type = Class.forName(DRIVER_CONNECTION);
-			return result.next() && connection.isWrapperFor(type)
-					&& type.getMethod("getBackendPID").invoke(connection.unwrap(type)).equals(result.getInt(1));
-		}
-		catch (ReflectiveOperationException ex) {
-			return false;
-		}
+		return HAS_DRIVER && PostgresDriver.isDirect(connection);
 	}
 
 	/**
@@ -91,65 +60,44 @@ public final class Postgres {
 					+ " SET default_transaction_isolation = 'read committed'; SET statement_timeout = "
 					+ timeoutSeconds * 1000);
 		}
-		callDriver(connection, "setPrepareThreshold", 1);
+		PostgresDriver.prepareAtOnce(connection);
 	}
 
-	/**
-	 * Waits on a direct connection, and returns whether a notification has arrived.
-	 */
-	static boolean awaitNotification(Connection connection, int millis) throws SQLException {
-		return callDriver(connection, "getNotifications", millis) instanceof Object[] received && received.length > 0;
-	}
-
-	private static @Nullable Object callDriver(Connection connection, String method, int argument) throws SQLException {
-		try {
-			Class<?> type = Class.forName(DRIVER_CONNECTION);
-			return type.getMethod(method, int.class).invoke(connection.unwrap(type), argument);
-		}
-		catch (ReflectiveOperationException ex) {
-			throw (ex.getCause() instanceof SQLException cause) ? cause : new SQLException(ex);
-		}
-	}
-
-	/** Extends a write, which may return the index and the time of its row. */
+	/** Turns a write into a query that has a result if the write changes a row. */
 	static String durable(String write) {
-		return write + (write.contains(" RETURNING ") ? ", " : " RETURNING ") + DURABLE_COMMIT;
+		return write + " RETURNING " + DURABLE_COMMIT;
 	}
 
-	/** Executes a write that has been made {@link #durable}. */
-	static Written executeWrite(PreparedStatement statement) throws SQLException {
-		Written written;
-		try (ResultSet result = statement.executeQuery()) {
-			boolean changed = result.next();
-			written = (changed && result.getMetaData().getColumnCount() > 2)
-					? new Written(true, result.getLong(1), result.getLong(2)) : new Written(changed);
-		}
+	/** Fails if a commit of the executed statement may be missing on the standby. */
+	static void checkConfirmed(Statement statement) throws SQLException {
 		for (SQLWarning warning = statement.getWarnings(); warning != null; warning = warning.getNextWarning()) {
 			if (mayReportCanceledWait(warning)) {
 				throw SqlFailure.UNCONFIRMED.exception(String.valueOf(warning.getMessage()));
 			}
 		}
-		return written;
 	}
 
 	/**
 	 * The warning about a canceled wait for the standby is localized, and shares its SQL
 	 * state with other warnings, such as those about transaction ID wraparound. Only its
-	 * source file identifies it, which requires reflection because the driver is
-	 * optional.
+	 * source file identifies it.
 	 */
 	static boolean mayReportCanceledWait(SQLWarning warning) {
-		if (!"01000".equals(warning.getSQLState())) {
-			return false;
-		}
-		try {
-			Object message = warning.getClass().getMethod("getServerErrorMessage").invoke(warning);
-			Object file = message.getClass().getMethod("getFile").invoke(message);
-			return file == null || file.toString().contains("syncrep");
-		}
-		catch (ReflectiveOperationException ex) {
-			return true;
-		}
+		return "01000".equals(warning.getSQLState()) && !(HAS_DRIVER && PostgresDriver.isNotFrom("syncrep", warning));
+	}
+
+	/**
+	 * Executes DDL in one transaction, so that Supabase's roles never have access to a
+	 * new table, and so that the locks do not depend on a further message of this
+	 * instance. While {@code ALTER TABLE} waits for an open transaction or a dump, all
+	 * other statements on the table wait behind it, so it gives up quickly.
+	 */
+	static void changeSchema(Statements statements, List<String> ddl) throws SQLException {
+		checkNoRestore(statements);
+		statements.withStatement((statement) -> statement.execute("""
+				DO $schema$ BEGIN PERFORM pg_advisory_xact_lock(hashtext('submarine-cluster-schema'));
+				PERFORM set_config('lock_timeout', '500ms', true); %s; COMMIT; END $schema$"""
+			.formatted(String.join(";\n", ddl))));
 	}
 
 	/** Fails if new tables would compete with other tables, or would break a restore. */

@@ -26,7 +26,7 @@ record Schema(String file, String url) {
 
 	/**
 	 * The tables in the order of their statements in the DDL files. {@link OutboxSchema}
-	 * is responsible for the columns that an earlier outbox lacks.
+	 * and {@link LogSchema} are responsible for the columns that earlier releases lack.
 	 */
 	private static final List<Table> TABLES = List.of(new Table("submarine_head", "name", "name"),
 			new Table("submarine_log", "name, idx, tag, writer, time_ms, content", "name, idx"),
@@ -68,12 +68,7 @@ record Schema(String file, String url) {
 				return false;
 			}
 		}
-		return !isPostgres() || hasFunction(statements);
-	}
-
-	private static boolean hasFunction(Statements statements) throws SQLException {
-		return statements
-			.finds("SELECT 1 WHERE to_regprocedure('submarine_next(varchar, bigint, bigint, bigint)') IS NOT NULL");
+		return true;
 	}
 
 	/**
@@ -101,7 +96,7 @@ record Schema(String file, String url) {
 		if (isPostgres()) {
 			Postgres.checkBeforeCreation(statements, cluster);
 		}
-		List<String> ddl = ddl().stream().filter((each) -> each.matches("(?s)CREATE (TABLE|OR REPLACE) .*")).toList();
+		List<String> ddl = ddl().stream().filter((each) -> each.startsWith("CREATE TABLE")).toList();
 		for (int i = 0; i < ddl.size(); i++) {
 			try {
 				statements.execute(ddl.get(i));
@@ -109,7 +104,7 @@ record Schema(String file, String url) {
 			catch (SQLException ex) {
 				// Even with IF NOT EXISTS, the statement can fail if another instance
 				// creates the same object at the same time.
-				if (!((i < TABLES.size()) ? TABLES.get(i).exists(statements) : hasFunction(statements))) {
+				if (!TABLES.get(i).exists(statements)) {
 					throw ex;
 				}
 			}
@@ -128,11 +123,13 @@ record Schema(String file, String url) {
 
 	/**
 	 * Returns the statements of the file, each of which ends with the first semicolon at
-	 * the end of a line. On PostgreSQL, the function and the revocation follow the
-	 * tables.
+	 * the end of a line that no indented line follows. On PostgreSQL, the revocation is
+	 * the last one.
 	 */
 	List<String> ddl() {
-		return Stream.of(read().replaceAll("(?m)^--.*$", "").strip().split("(?m);$")).map(String::strip).toList();
+		return Stream.of(read().replaceAll("(?m)^--.*$", "").strip().split("(?m);$(?!\\R\\t)"))
+			.map(String::strip)
+			.toList();
 	}
 
 	private String read() {

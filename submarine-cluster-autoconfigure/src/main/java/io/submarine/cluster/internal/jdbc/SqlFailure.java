@@ -13,7 +13,7 @@ enum SqlFailure {
 
 	DUPLICATE_KEY, ROLLED_BACK, NO_TABLE, NO_COLUMN, NO_PRIVILEGE, READ_ONLY, LOGIN, NO_SCHEMA, CONNECTION_LIMIT,
 	UNREACHABLE, NO_PRIMARY_KEY, UNCONFIRMED, COMPETING_TABLES, RESTORING, TIMEOUT, HEAD_LOCKED, DISK_FULL,
-	PACKET_LIMIT, OUTDATED_OUTBOX, OTHER;
+	PACKET_LIMIT, OUTDATED_OUTBOX, OUTDATED_LOG, OTHER;
 
 	/** The prefix of the SQL states that name a constant of this enum. */
 	private static final String OWN_STATE = "submarine:";
@@ -84,7 +84,8 @@ enum SqlFailure {
 		return switch (this) {
 			case NO_TABLE -> Problem.MISSING_TABLES;
 			case READ_ONLY -> Problem.READ_ONLY;
-			case NO_COLUMN, NO_PRIVILEGE, LOGIN, NO_SCHEMA, COMPETING_TABLES, PACKET_LIMIT, OUTDATED_OUTBOX ->
+			case NO_COLUMN, NO_PRIVILEGE, LOGIN, NO_SCHEMA, COMPETING_TABLES, PACKET_LIMIT, OUTDATED_OUTBOX,
+					OUTDATED_LOG ->
 				Problem.MISCONFIGURED;
 			default -> Problem.UNAVAILABLE;
 		};
@@ -104,7 +105,7 @@ enum SqlFailure {
 
 	String describe(SQLException ex) {
 		String summary = switch (this) {
-			case NO_TABLE -> "A table or function of the cluster does not exist, or has been emptied";
+			case NO_TABLE -> "A table or procedure of the cluster does not exist, or has been emptied";
 			case RESTORING -> "The database is being restored";
 			case TIMEOUT -> "The database did not complete a statement in time";
 			case HEAD_LOCKED -> "Another database session has locked the cluster's row in submarine_head";
@@ -112,6 +113,7 @@ enum SqlFailure {
 			case PACKET_LIMIT -> "A statement is larger than the database allows";
 			case NO_COLUMN -> "A table of the cluster does not have the expected columns";
 			case OUTDATED_OUTBOX -> "The table submarine_outbox is from an earlier release";
+			case OUTDATED_LOG -> "The table submarine_log is from an earlier release";
 			case NO_PRIVILEGE -> "The database user lacks a privilege";
 			case READ_ONLY -> "The database is read-only";
 			case LOGIN -> "The database rejected the login";
@@ -144,10 +146,11 @@ enum SqlFailure {
 			case NO_COLUMN -> create + ".";
 			case NO_PRIVILEGE -> create + " if they do not exist. Grant SELECT, INSERT, UPDATE and DELETE on "
 					+ "submarine_head, submarine_log, submarine_snapshot and submarine_outbox. On PostgreSQL, also "
-					+ "grant EXECUTE on the function submarine_next." + (running ? "" : " " + SELECT_SCHEMA);
-			case OUTDATED_OUTBOX -> ("Run the file %s from the jar submarine-cluster-autoconfigure as the owner of the "
-					+ "table, for example in a new migration. It keeps the existing rows.")
-				.formatted(schemaFile);
+					+ "grant EXECUTE on the procedure submarine_append." + (running ? "" : " " + SELECT_SCHEMA);
+			case OUTDATED_OUTBOX, OUTDATED_LOG ->
+				("Run the file %s from the jar submarine-cluster-autoconfigure as the owner of the "
+						+ "table, for example in a new migration. It keeps the existing rows.")
+					.formatted(schemaFile);
 			case RESTORING -> "Wait until the restore has finished.";
 			case HEAD_LOCKED -> "No instance can write until that session's transaction ends. Find the oldest "
 					+ "transaction in information_schema.innodb_trx, and end it.";

@@ -17,7 +17,6 @@ import java.util.concurrent.ThreadLocalRandom;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 
-import io.submarine.cluster.internal.sqllog.Written;
 import io.submarine.cluster.internal.support.concurrent.Clock;
 import io.submarine.cluster.internal.support.concurrent.DaemonThreads;
 import io.submarine.cluster.internal.support.concurrent.Scheduler;
@@ -132,43 +131,66 @@ final class Statements {
 	 * would otherwise occupy a connection of the database.
 	 */
 	boolean update(String statement, Object... parameters) throws SQLException {
-		return write(statement, MAX_ATTEMPTS, Set.of(), parameters).changed();
+		return write(statement, MAX_ATTEMPTS, Set.of(), parameters);
 	}
 
 	/**
 	 * Returns whether a row was inserted, which is not the case if its key exists.
 	 */
 	boolean insert(String statement, Object... parameters) throws SQLException {
-		return write(statement, MAX_ATTEMPTS, Set.of(SqlFailure.DUPLICATE_KEY), parameters).changed();
+		return write(statement, MAX_ATTEMPTS, Set.of(SqlFailure.DUPLICATE_KEY), parameters);
 	}
 
 	/**
 	 * Sends an insert once, which changes nothing if it loses a race.
 	 */
-	Written tryInsert(String statement, Object... parameters) throws SQLException {
+	boolean tryInsert(String statement, Object... parameters) throws SQLException {
 		return write(statement, 1, Set.of(SqlFailure.DUPLICATE_KEY, SqlFailure.ROLLED_BACK), parameters);
 	}
 
-	private Written write(String statement, int attempts, Set<SqlFailure> lostRace, Object[] parameters)
+	private boolean write(String statement, int attempts, Set<SqlFailure> lostRace, Object[] parameters)
 			throws SQLException {
 		boolean postgres = connect().schema.isPostgres();
 		try {
-			return run(statement, postgres, attempts, (prepared) -> {
-				long sent = this.clock.nanoTime();
-				Written written = postgres ? Postgres.executeWrite(prepared)
-						: new Written(prepared.executeUpdate() > 0);
-				if (this.clock.nanoTime() - sent >= TimeUnit.SECONDS.toNanos(this.timeoutSeconds)) {
-					throw SqlFailure.UNCONFIRMED.exception("it took longer than %s s".formatted(this.timeoutSeconds));
-				}
-				return written;
-			}, parameters);
+			return run(statement, postgres, attempts,
+					confirmed(postgres, (prepared) -> postgres ? hasResult(prepared) : prepared.executeUpdate() > 0),
+					parameters);
 		}
 		catch (SQLException ex) {
 			if (lostRace.contains(SqlFailure.of(ex))) {
-				return new Written(false);
+				return false;
 			}
 			throw ex;
 		}
+	}
+
+	private static boolean hasResult(PreparedStatement query) throws SQLException {
+		try (ResultSet result = query.executeQuery()) {
+			return result.next();
+		}
+	}
+
+	/**
+	 * Runs work that calls a PostgreSQL procedure once, and checks the procedure's
+	 * commits as {@link #update} does. Unlike the commit of a statement, they are subject
+	 * to the server's timeout.
+	 */
+	<T> T call(String statement, Work<PreparedStatement, T> work, Object... parameters) throws SQLException {
+		return run(statement, false, 1, confirmed(true, work), parameters);
+	}
+
+	private <T> Work<PreparedStatement, T> confirmed(boolean postgres, Work<PreparedStatement, T> write) {
+		return (prepared) -> {
+			long sent = this.clock.nanoTime();
+			T result = write.apply(prepared);
+			if (postgres) {
+				Postgres.checkConfirmed(prepared);
+			}
+			if (this.clock.nanoTime() - sent >= TimeUnit.SECONDS.toNanos(this.timeoutSeconds)) {
+				throw SqlFailure.UNCONFIRMED.exception("it took longer than %s s".formatted(this.timeoutSeconds));
+			}
+			return result;
+		};
 	}
 
 	/** Returns whether a query has a result. */

@@ -4,6 +4,7 @@ import java.sql.Connection;
 import java.sql.SQLException;
 import java.util.List;
 
+import com.google.protobuf.ByteString;
 import io.submarine.cluster.internal.sqllog.RowId;
 import io.submarine.cluster.internal.support.concurrent.Loggers;
 import org.slf4j.Logger;
@@ -55,8 +56,9 @@ record TableSetup(String name, boolean createSchema) {
 		}
 		sql.schema.checkWritable(statements);
 		OutboxSchema.requireCurrent(statements, this.createSchema);
+		LogSchema.requireCurrent(statements, sql.schema, this.createSchema);
 		// No cluster has an empty name, so this checks the privileges without a lock.
-		statements.tryInsert(sql.append, sql.appendParameters("", new RowId(0, 0), 0, 0, new byte[0]));
+		new LogAppend("", new RowId(0, 0), 0, 0, ByteString.EMPTY, false).execute(statements, sql);
 		if (!statements.finds(LogSql.HEAD, this.name)) {
 			statements.insert(sql.insertHead, this.name);
 		}

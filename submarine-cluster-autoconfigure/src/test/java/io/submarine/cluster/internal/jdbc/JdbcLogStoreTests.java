@@ -20,6 +20,7 @@ import java.util.concurrent.Callable;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentLinkedDeque;
+import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
@@ -349,12 +350,16 @@ class JdbcLogStoreTests extends LogStoreContract {
 			assertStartFails(true, limited, "lacks a privilege", "Grant SELECT");
 			this.admin.execute("GRANT DELETE ON submarine_%s TO limited".formatted(table));
 		}
+		if (postgres) {
+			assertStartFails(true, limited, "lacks a privilege", "UPDATE");
+			this.admin.execute("GRANT UPDATE ON submarine_log TO limited");
+		}
 		LogStore store = created(open("shop", true, pool(limited)));
 		RowId last = append(store, FIRST, 1);
 		snapshot(store, last);
 		store.deleteBelow(last);
 		this.admin.execute("REVOKE INSERT ON submarine_log FROM limited");
-		assertFails(() -> append(store, last, 1), Problem.MISCONFIGURED, false, "lacks a privilege");
+		assertFails(() -> append(store, last, 1), Problem.MISCONFIGURED, postgres, "lacks a privilege");
 		this.admin.execute("GRANT INSERT ON submarine_log TO limited");
 		append(store, last, 1);
 	}
@@ -456,38 +461,39 @@ class JdbcLogStoreTests extends LogStoreContract {
 	}
 
 	/**
-	 * An append with an outdated anchor inserts nothing, but still takes its turn.
-	 * Tracing tools put a comment before each statement.
+	 * The instance freezes before each message of an append in turn. An append with an
+	 * outdated anchor inserts nothing, but still takes its turn. Tracing tools put a
+	 * comment before each statement.
 	 */
 	@ParameterizedTest
 	@ValueSource(booleans = { true, false })
-	void instanceThatFreezesDuringAnAppendCannotBlockTheOthers(boolean inserts) throws IOException {
+	void instanceThatFreezesDuringAnAppendDoesNotDelayTheOthers(boolean inserts) throws Exception {
 		assumeTrue(!is("h2"), "The database must be reached through a socket");
-		boolean postgres = !is("mariadb", "mysql");
 		LogStore store = created(prepared());
 		TcpProxy proxy = new TcpProxy(URI.create(this.url.substring("jdbc:".length())).getPort());
 		this.resources.push(proxy);
 		LogStore frozen = open("shop", true, withComments(proxy.inFrontOf(this.url)));
 		this.resources.push(() -> proxy.set(TcpProxy.State.REJECTING));
-		RowId last = append(frozen, FIRST, 2);
-		// MySQL's protocol needs no further message after a statement has begun.
-		Future<?> freeze = proxy.freezeBefore((type) -> !postgres || type == 'S');
-		Future<Boolean> unfinished = this.threads
-			.submit(() -> frozen.append(inserts ? last : FIRST, 99, 7, DATA).changed());
-		assertThat(freeze).succeedsWithin(LIMIT);
-		if (postgres) {
+		append(frozen, FIRST, 2);
+		for (int passed = 0;; passed++) {
+			RowId last = store.poll(1).getLast().id();
+			long tag = 100L + passed;
+			AtomicInteger messages = new AtomicInteger(passed);
+			Future<?> freeze = proxy.freezeBefore((type) -> messages.getAndDecrement() == 0);
+			Future<Boolean> unfinished = this.threads
+				.submit(() -> frozen.append(inserts ? last : FIRST, tag, 7, DATA).changed());
 			await().atMost(LIMIT)
-				.until(() -> !this.admin
-					.queryForList(
-							"SELECT 1 FROM pg_stat_activity JOIN pg_locks USING (pid) WHERE locktype = 'advisory' "
-									+ "AND query LIKE '/* traced */ INSERT INTO submarine_log%'")
-					.isEmpty());
-			assertFails(() -> append(store, last, 1), Problem.UNAVAILABLE, true, "in time");
+				.pollInterval(Duration.ofMillis(5))
+				.until(() -> freeze.isDone() || unfinished.isDone());
+			if (!freeze.isDone()) {
+				assertThat(passed).isPositive();
+				return;
+			}
+			assertThat(store.append(last, -tag, -tag, DATA).changed()).isTrue();
+			proxy.set(TcpProxy.State.OPEN);
+			assertThat(unfinished).succeedsWithin(LIMIT).isEqualTo(inserts);
+			assertThat(store.poll(last.index())).hasSize(inserts ? 3 : 2);
 		}
-		append(store, last, 1);
-		proxy.set(TcpProxy.State.OPEN);
-		await().atMost(LIMIT).until(unfinished::isDone);
-		assertThat(store.poll(3)).extracting(LogRow::id).containsExactly(last, new RowId(4, 4));
 	}
 
 	@Test
@@ -534,21 +540,24 @@ class JdbcLogStoreTests extends LogStoreContract {
 	void announcementsReachListenersOnlyOnADirectConnectionToPostgres() {
 		LogStore sender = prepared();
 		LogStore receiver = prepared();
-		AtomicInteger received = new AtomicInteger();
-		receiver.listen(received::incrementAndGet);
+		List<Long> received = new CopyOnWriteArrayList<>();
+		receiver.listen(8, received::add);
 		if (!is("postgresql")) {
 			await().atMost(LIMIT).until(() -> !isListening());
-			sender.announce();
-			assertThat(received).hasValue(0);
+			sender.announce(7, 5);
+			assertThat(received).isEmpty();
 			assertThat(receiver.isListening()).isFalse();
 			return;
 		}
 		for (int connection = 0; connection < 2; connection++) {
-			received.set(0);
+			received.clear();
 			await().atMost(LIMIT).until(() -> {
-				sender.announce();
-				return received.get() > 2;
+				sender.announce(8, 4);
+				this.admin.execute("NOTIFY %s, 'from 1 tool'".formatted(Notifications.channel("shop")));
+				sender.announce(7, 5);
+				return received.size() > 2;
 			});
+			assertThat(received).containsOnly(5L);
 			assertThat(receiver.isListening()).isTrue();
 			assertThat(this.admin.queryForList("SELECT pg_terminate_backend(pid, 5000) FROM pg_stat_activity "
 					+ "WHERE datname = current_database() AND query LIKE 'LISTEN%'"))
@@ -573,7 +582,8 @@ class JdbcLogStoreTests extends LogStoreContract {
 		this.admin.batchUpdate("DROP TABLE submarine_log", "DROP TABLE submarine_snapshot");
 		running.prepare();
 		assertFails(() -> running.poll(1), Problem.MISSING_TABLES, false, "Restore the tables");
-		assertFails(() -> append(running, FIRST, 1), Problem.MISSING_TABLES, false, "Restore the tables");
+		assertFails(() -> append(running, FIRST, 1), Problem.MISSING_TABLES, is("postgresql", "pgbouncer"),
+				"Restore the tables");
 		assertWorks(open("shop", true, pool(this.url)));
 		assertThat(running.poll(1)).hasSize(2);
 	}

@@ -28,11 +28,11 @@ import javax.sql.DataSource;
 import com.google.protobuf.ByteString;
 import com.zaxxer.hikari.HikariDataSource;
 import io.submarine.cluster.ClusterStartException;
+import io.submarine.cluster.internal.sqllog.LogRow;
 import io.submarine.cluster.internal.sqllog.LogStore;
 import io.submarine.cluster.internal.sqllog.LogStoreException;
 import io.submarine.cluster.internal.sqllog.LogStoreException.Problem;
 import io.submarine.cluster.internal.sqllog.RowId;
-import io.submarine.cluster.internal.sqllog.Written;
 import io.submarine.cluster.testing.PgBouncer;
 import io.submarine.cluster.testing.PostgresServer;
 import io.submarine.cluster.testing.PostgresServer.Installation;
@@ -205,10 +205,16 @@ class PostgresTests {
 			.withMessageContaining("Another schema");
 	}
 
-	@Test
-	void appendReportsTheIndexAndTheTimeOfItsRow() {
-		LogStore store = created(open("shop", this.url));
-		assertThat(store.append(FIRST, 20, 7, DATA)).isEqualTo(new Written(true, 2, store.poll(2).get(0).timeMillis()));
+	@ParameterizedTest
+	@ValueSource(strings = { "", "&binaryTransfer=false", "&preferQueryMode=simple", "&stringtype=unspecified" })
+	void appendReturnsItsRowAndTheSmallRowsBeforeIt(String option) {
+		LogStore store = created(open("shop", this.url + option));
+		store.append(FIRST, Long.MIN_VALUE, 7, DATA);
+		store.append(FIRST, 30, 8, ByteString.copyFrom(new byte[20_000]));
+		store.append(FIRST, 40, 9, ByteString.copyFrom(new byte[] { 0, '"', '\\', -1 }));
+		List<LogRow> returned = store.append(FIRST, 50, 10, DATA).rows();
+		List<LogRow> polled = store.poll(1);
+		assertThat(returned).containsExactly(polled.get(1), polled.get(3), polled.get(4));
 	}
 
 	@Test

@@ -2,6 +2,7 @@ package io.submarine.cluster.internal.sqllog;
 
 import java.util.List;
 import java.util.Map;
+import java.util.function.LongConsumer;
 
 import com.google.protobuf.ByteString;
 import org.jspecify.annotations.Nullable;
@@ -38,19 +39,27 @@ public interface LogStore extends AutoCloseable {
 
 	/**
 	 * Appends a row, provided that the anchor exists and that no row of this writer
-	 * follows the anchor.
+	 * follows the anchor. A row whose append has failed may stay hidden from polls until
+	 * a later append succeeds, or until this writer tries again.
 	 * @param anchor the last row that the caller has applied
 	 * @param tag a random number that is new for every call
+	 * @param announce whether to {@link #announce} the row in the same round trip
 	 * @return the outcome, which is unchanged if a condition did not hold or a race was
 	 * lost
 	 */
-	Written append(RowId anchor, long tag, long writer, ByteString content);
+	Written append(RowId anchor, long tag, long writer, ByteString content, boolean announce);
+
+	/** Appends a row without announcing it. */
+	default Written append(RowId anchor, long tag, long writer, ByteString content) {
+		return append(anchor, tag, writer, content, false);
+	}
 
 	/**
 	 * Returns the rows from the anchor's index up to {@link #POLL_ROWS} indexes after it,
 	 * in order. The result lacks the anchor if that row no longer exists, and it can skip
 	 * a row that is not visible yet. It omits the content of large rows, so that it stays
-	 * within {@link #PAGE_BYTES}. A replica causes an exception.
+	 * within {@link #PAGE_BYTES}. It contains no row that a crash of the database can
+	 * remove. A replica causes an exception.
 	 */
 	List<LogRow> poll(long anchorIndex);
 
@@ -95,17 +104,18 @@ public interface LogStore extends AutoCloseable {
 	void deleteBelow(RowId sealed);
 
 	/**
-	 * Asks the other instances to poll now. Does nothing if the database cannot deliver
-	 * notifications.
+	 * Tells the other instances that the log has reached the given index. Does nothing if
+	 * the database cannot deliver notifications.
 	 */
-	void announce();
+	void announce(long writer, long index);
 
 	/**
-	 * Runs the callback whenever an instance calls {@link #announce}, if the database can
-	 * deliver notifications. Returns at once, and notifications can be lost.
+	 * Reports each index that another writer announces, if the database can deliver
+	 * notifications. Returns at once, and notifications can be lost.
+	 * @param writer the writer whose notifications are ignored
 	 * @param onAnnounced a callback that does not block
 	 */
-	void listen(Runnable onAnnounced);
+	void listen(long writer, LongConsumer onAnnounced);
 
 	/** Returns whether notifications are being received. Never blocks. */
 	default boolean isListening() {

@@ -44,7 +44,7 @@ public final class LogStoreException extends RuntimeException {
 		/** The connection leads to a replica or to a read-only database. */
 		READ_ONLY,
 
-		/** A table, the function or the cluster's head row does not exist. */
+		/** A table, the procedure or the cluster's head row does not exist. */
 		MISSING_TABLES,
 
 		/** Credentials, privileges or settings are wrong, so waiting does not help. */

@@ -10,6 +10,7 @@ import java.util.Map;
 import java.util.NavigableMap;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.function.LongConsumer;
 import java.util.function.LongSupplier;
 import java.util.function.Predicate;
 import java.util.stream.Collectors;
@@ -86,6 +87,11 @@ public final class InMemoryDatabase {
 		regainStandby();
 	}
 
+	/** Loses the rows that no commit has flushed, which only their writers have seen. */
+	public void crash() {
+		this.tables.log.tailMap(this.tables.confirmed, false).clear();
+	}
+
 	public Tables backup() {
 		return this.tables.copy();
 	}
@@ -103,6 +109,7 @@ public final class InMemoryDatabase {
 
 	public void dropRows() {
 		this.tables.log.clear();
+		this.tables.confirmed = 1;
 	}
 
 	public void corruptRow(long index) {
@@ -140,6 +147,19 @@ public final class InMemoryDatabase {
 		return true;
 	}
 
+	/** Runs the second transaction of an append, and returns whether it changed a row. */
+	private boolean confirm(RowId anchor, long writer) {
+		long last = this.tables.log.tailMap(anchor.index(), false)
+			.values()
+			.stream()
+			.filter((row) -> row.writer() == writer)
+			.mapToLong((row) -> row.id().index())
+			.max()
+			.orElse(0);
+		this.tables.confirmed = Math.max(this.tables.confirmed, last);
+		return last != 0;
+	}
+
 	private void add(RowId id, long writer, ByteString content) {
 		this.tables.log.put(id.index(), new LogRow(id, writer, this.clock.getAsLong() + this.clockOffset, content));
 	}
@@ -160,8 +180,12 @@ public final class InMemoryDatabase {
 
 		private final Set<RowId> sealed = new HashSet<>();
 
+		/** The last row that polls return. */
+		private long confirmed = 1;
+
 		private Tables copy() {
 			Tables copy = new Tables();
+			copy.confirmed = this.confirmed;
 			copy.log.putAll(this.log);
 			copy.chunks.putAll(this.chunks);
 			copy.sealed.addAll(this.sealed);
@@ -196,6 +220,8 @@ public final class InMemoryDatabase {
 
 		private boolean delaysAppend;
 
+		private boolean diesBeforeConfirming;
+
 		private boolean hidesRow;
 
 		private boolean deletesNothing;
@@ -224,7 +250,11 @@ public final class InMemoryDatabase {
 
 		private long announcements;
 
-		private Runnable onAnnounced = () -> {
+		private long separateAnnouncements;
+
+		private long appends;
+
+		private LongConsumer onAnnounced = (index) -> {
 		};
 
 		public void setDisconnected(boolean disconnected) {
@@ -237,6 +267,11 @@ public final class InMemoryDatabase {
 
 		public void delayNextAppend() {
 			this.delaysAppend = true;
+		}
+
+		/** Ends the session of the next append between its two transactions. */
+		public void dieBeforeNextConfirmation() {
+			this.diesBeforeConfirming = true;
 		}
 
 		/** Omits a row from the next poll that also returns that row's successor. */
@@ -264,7 +299,7 @@ public final class InMemoryDatabase {
 			this.beforeCreation = action;
 		}
 
-		/** Makes every append report its row, as PostgreSQL does. */
+		/** Makes every append return rows, as PostgreSQL does. */
 		public void reportRows() {
 			this.reportsRows = true;
 		}
@@ -293,7 +328,7 @@ public final class InMemoryDatabase {
 		}
 
 		public void deliverNotification() {
-			this.onAnnounced.run();
+			this.onAnnounced.accept(InMemoryDatabase.this.tables.confirmed);
 		}
 
 		public long polls() {
@@ -302,6 +337,15 @@ public final class InMemoryDatabase {
 
 		public long announcements() {
 			return this.announcements;
+		}
+
+		/** Counts the appends, the polls and the notifications without an append. */
+		public long roundTrips() {
+			return this.appends + this.polls + this.separateAnnouncements;
+		}
+
+		public long appends() {
+			return this.appends;
 		}
 
 		public long chunksRead() {
@@ -333,7 +377,8 @@ public final class InMemoryDatabase {
 		}
 
 		@Override
-		public Written append(RowId anchor, long tag, long writer, ByteString content) {
+		public Written append(RowId anchor, long tag, long writer, ByteString content, boolean announce) {
+			this.appends++;
 			Runnable block = this.duringAppend;
 			this.duringAppend = null;
 			if (block != null) {
@@ -342,19 +387,35 @@ public final class InMemoryDatabase {
 			boolean inserted = write((current) -> {
 				if (this.delaysAppend) {
 					this.delaysAppend = false;
-					InMemoryDatabase.this.lateStatements.add(() -> insert(anchor, tag, writer, content));
+					InMemoryDatabase.this.lateStatements.add(() -> {
+						insert(anchor, tag, writer, content);
+						confirm(anchor, writer);
+					});
 					throw failure("The statement has timed out.", true);
 				}
-				return insert(anchor, tag, writer, content);
+				boolean added = insert(anchor, tag, writer, content);
+				if (this.diesBeforeConfirming) {
+					this.diesBeforeConfirming = false;
+					throw failure("The connection has been closed.", true);
+				}
+				return confirm(anchor, writer) && added;
 			});
+			this.announcements += (inserted && announce) ? 1 : 0;
 			if (inserted && this.nextCatchUp != null) {
 				this.dueCatchUp = this.nextCatchUp;
 				this.nextCatchUp = null;
 				return new Written(true);
 			}
-			// Only some databases report the row, and the random tag chooses the kind.
-			return (inserted && (this.reportsRows || tag % 2 == 0))
-					? new Written(true, lastRow().id().index(), lastRow().timeMillis()) : new Written(inserted);
+			// Only some databases return rows, and the random tag chooses the kind.
+			if (!inserted || !(this.reportsRows || tag % 2 == 0)) {
+				return new Written(inserted);
+			}
+			return new Written(true,
+					read().log.tailMap(anchor.index(), false)
+						.values()
+						.stream()
+						.filter((row) -> row.id().tag() == tag || row.size() <= PAGE_BYTES / POLL_ROWS)
+						.toList());
 		}
 
 		@Override
@@ -364,7 +425,6 @@ public final class InMemoryDatabase {
 
 		@Override
 		public List<LogRow> poll(long anchorIndex) {
-			List<LogRow> rows = new ArrayList<>();
 			this.polls++;
 			Runnable block = this.dueCatchUp;
 			this.dueCatchUp = null;
@@ -374,13 +434,15 @@ public final class InMemoryDatabase {
 				this.behind = false;
 			}
 			Tables source = (this.staleReads != null) ? this.staleReads : read();
+			List<LogRow> rows = new ArrayList<>();
 			if (this.behind) {
 				// The missing successor tells the follower that the poll is incomplete.
 				rows.addAll(source.log.subMap(anchorIndex, anchorIndex + 1).values());
 				rows.add(new LogRow(new RowId(anchorIndex + 2, 0), 0, 0, null, 0));
 				return rows;
 			}
-			for (LogRow row : source.log.subMap(anchorIndex, true, anchorIndex + POLL_ROWS, true).values()) {
+			long last = Math.clamp(source.confirmed, anchorIndex, anchorIndex + POLL_ROWS);
+			for (LogRow row : source.log.subMap(anchorIndex, true, last, true).values()) {
 				boolean omitted = row.id().index() == anchorIndex || row.size() > PAGE_BYTES / POLL_ROWS;
 				rows.add(omitted ? new LogRow(row.id(), row.writer(), row.timeMillis(), null, row.size()) : row);
 			}
@@ -464,13 +526,14 @@ public final class InMemoryDatabase {
 		}
 
 		@Override
-		public void announce() {
+		public void announce(long writer, long index) {
 			read();
 			this.announcements++;
+			this.separateAnnouncements++;
 		}
 
 		@Override
-		public void listen(Runnable callback) {
+		public void listen(long writer, LongConsumer callback) {
 			this.onAnnounced = callback;
 		}
 

@@ -109,11 +109,11 @@ public abstract class LogStoreContract {
 	}
 
 	@Test
-	protected void reportedIndexAndTimeAreThoseOfTheStoredRow() {
+	protected void returnedRowsAreThoseThatFollowTheAnchor() {
 		LogStore store = created(prepared());
 		append(store, FIRST, 1);
-		Written written = store.append(FIRST, 30, 8, DATA);
-		assertThat(written).isIn(new Written(true), new Written(true, 3, store.poll(3).get(0).timeMillis()));
+		List<LogRow> returned = store.append(FIRST, 30, 8, DATA).rows();
+		assertThat(returned).isIn(List.of(), store.poll(FIRST.index()).subList(1, 3));
 	}
 
 	@Test
@@ -244,7 +244,7 @@ public abstract class LogStoreContract {
 		store.prepare();
 		store.close();
 		append(store, FIRST, 1);
-		store.announce();
+		store.announce(7, 2);
 		assertThat(indexes(store.poll(1))).containsExactly(1L, 2L);
 	}
 

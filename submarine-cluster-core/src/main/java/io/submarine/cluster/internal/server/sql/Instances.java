@@ -45,6 +45,10 @@ final class Instances {
 	@GuardedBy("this")
 	private final Map<Long, Instance> known = new HashMap<>();
 
+	/** The time of the last row with commands, for each known instance. */
+	@GuardedBy("this")
+	private final Map<Long, Long> wroteMillis = new HashMap<>();
+
 	/**
 	 * The time that the applied rows cover. It excludes outages and steps of the
 	 * database's clock, during which a running instance cannot show itself.
@@ -77,7 +81,11 @@ final class Instances {
 			Instance seen = new Instance(writer, report, address, this.newestMillis, this.coveredMillis);
 			if (this.known.put(writer, seen) == null) {
 				this.known.values().removeIf((instance) -> !isRemembered(instance));
+				this.wroteMillis.keySet().retainAll(this.known.keySet());
 			}
+		}
+		if (row.content().getCommandsCount() > 0) {
+			this.wroteMillis.put(writer, this.newestMillis);
 		}
 	}
 
@@ -104,8 +112,23 @@ final class Instances {
 		return this.fromFirstRow || this.coveredMillis > LIVE_MILLIS;
 	}
 
-	int count() {
-		return live().size();
+	/** Uses no stream, because it is called for each row. */
+	synchronized int count() {
+		int count = 0;
+		for (Instance instance : this.known.values()) {
+			count += isLive(instance) ? 1 : 0;
+		}
+		return count;
+	}
+
+	/** Counts the live instances that have appended a command within the given time. */
+	synchronized int countWriters(long millis) {
+		int count = 0;
+		for (Instance instance : this.known.values()) {
+			long wrote = this.wroteMillis.getOrDefault(instance.writer(), 0L);
+			count += (isLive(instance) && Math.abs(this.newestMillis - wrote) <= millis) ? 1 : 0;
+		}
+		return count;
 	}
 
 	boolean isAlone() {

@@ -108,6 +108,12 @@ final class LogAppender {
 		return this.catchUp.lastsLongerThan(time);
 	}
 
+	/** Returns whether an append is under way, and has begun within the given time. */
+	boolean isAppendingForLessThan(Duration time) {
+		Duration duration = this.trouble.duration();
+		return duration.isPositive() && duration.compareTo(time) < 0;
+	}
+
 	/** Returns the last row that was acknowledged, or {@code null} if there is none. */
 	@Nullable AppliedRow lastConfirmed() {
 		Confirmed last = this.confirmed;
@@ -179,7 +185,8 @@ final class LogAppender {
 		this.trouble.attempting();
 		AppliedRow row;
 		try {
-			row = append(content(parts), sent.nanos());
+			RowContent content = content(parts);
+			row = append(content.toByteString(), this.host.announcesWith(content), sent.nanos());
 		}
 		catch (RuntimeException | Error ex) {
 			LogStoreException failure = (ex instanceof LogStoreException known) ? known
@@ -194,26 +201,25 @@ final class LogAppender {
 		parts.forEach((part) -> part.onConfirmed().accept(row));
 	}
 
-	private ByteString content(List<Part> parts) {
+	private RowContent content(List<Part> parts) {
 		RowContent.Builder content = RowContent.newBuilder().setFormatLevel(this.host.formatLevel());
 		if (isReportDue(EARLY_REPORT_NANOS)) {
 			this.reportedNanos = now();
 			content.setReport(this.host.report());
 		}
 		parts.forEach((part) -> part.content().accept(content));
-		return content.build().toByteString();
+		return content.build();
 	}
 
-	private AppliedRow append(ByteString content, long sent) {
+	private AppliedRow append(ByteString content, boolean announce, long sent) {
 		for (int attempt = 0; attempt < MAX_ATTEMPTS && !this.end.hasHappened()
 				&& (attempt < 2 || now() - sent < ATTEMPTS_NANOS); attempt++) {
 			long tag = this.tags.nextLong();
 			this.follower.expect(tag, content);
 			RowId anchor = this.follower.anchor();
-			Written written = this.store.append(anchor, tag, this.writer, content);
+			Written written = this.store.append(anchor, tag, this.writer, content, announce);
 			if (written.changed()) {
-				return awaitOwnRow(anchor,
-						new LogRow(new RowId(written.index(), tag), this.writer, written.timeMillis(), content));
+				return awaitOwnRow(anchor, written.rows());
 			}
 			// The anchor is gone, an earlier statement of this instance has arrived late,
 			// or another instance has won a race.
@@ -222,9 +228,9 @@ final class LogAppender {
 		throw mismatch("The database does not accept this instance's rows.", false);
 	}
 
-	private AppliedRow awaitOwnRow(RowId anchor, LogRow confirmedRow) {
+	private AppliedRow awaitOwnRow(RowId anchor, List<LogRow> returned) {
 		for (int i = 0; i < MAX_POLLS_FOR_OWN_ROW; i++) {
-			AppliedRow row = catchUp(() -> this.follower.awaitExpected(anchor, confirmedRow), true);
+			AppliedRow row = catchUp(() -> this.follower.awaitExpected(anchor, returned), true);
 			if (row != null) {
 				return row;
 			}
@@ -285,6 +291,9 @@ final class LogAppender {
 		int formatLevel();
 
 		InstanceReport report();
+
+		/** Returns whether the append of the row also notifies the other instances. */
+		boolean announcesWith(RowContent content);
 
 		/** Called for each acknowledged row, before the callbacks of its parts. */
 		void confirmed(AppliedRow row, Moment sent);

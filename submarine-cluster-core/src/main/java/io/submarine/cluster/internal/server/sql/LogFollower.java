@@ -111,30 +111,45 @@ final class LogFollower {
 
 	/**
 	 * Applies the expected row unless another thread has done so. That takes a poll
-	 * unless the row directly follows the anchor whose existence its append has checked.
-	 * The rows after it are left to the next poll.
+	 * unless the append has returned all rows up to its own.
 	 * @param checked the anchor of the append
-	 * @param row the row as the database has confirmed it, with the index 0 if unknown
+	 * @param returned the rows that the append has returned
 	 * @return the applied row, or {@code null} if it is not visible
 	 */
-	@Nullable AppliedRow awaitExpected(RowId checked, LogRow row) {
-		boolean applied = false;
-		this.lock.lock();
-		try {
-			applied = this.anchor.equals(checked) && row.id().index() == checked.index() + 1
-					&& apply(row, knownContent(row));
-		}
-		finally {
-			this.lock.unlock();
-			if (applied) {
-				this.listener.published();
-			}
+	@Nullable AppliedRow awaitExpected(RowId checked, List<LogRow> returned) {
+		if (expected() == null && !returned.isEmpty()) {
+			applyReturned(checked, returned);
 		}
 		Page page = Page.MORE;
 		while (page == Page.MORE && expected() == null) {
 			page = readPage();
 		}
 		return expected();
+	}
+
+	/** A poll may have moved the anchor since the append was sent. */
+	private void applyReturned(RowId checked, List<LogRow> rows) {
+		long before = this.anchor.index();
+		this.lock.lock();
+		try {
+			RowId previous = checked;
+			for (LogRow row : rows) {
+				if (this.anchor.equals(previous) && row.id().index() == previous.index() + 1) {
+					apply(row, row.content());
+				}
+				previous = row.id();
+			}
+		}
+		finally {
+			unlock(before);
+		}
+	}
+
+	private void unlock(long indexBefore) {
+		this.lock.unlock();
+		if (this.anchor.index() != indexBefore) {
+			this.listener.published();
+		}
 	}
 
 	private @Nullable AppliedRow expected() {
@@ -187,10 +202,7 @@ final class LogFollower {
 			throw ex;
 		}
 		finally {
-			this.lock.unlock();
-			if (this.anchor.index() != before) {
-				this.listener.published();
-			}
+			unlock(before);
 		}
 	}
 

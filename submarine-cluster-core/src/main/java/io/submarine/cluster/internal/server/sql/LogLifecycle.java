@@ -108,7 +108,8 @@ final class LogLifecycle {
 			threads.ticks().start(List.of(() -> withRuntime(LogRuntime::tick), this::updateStatus));
 			threads.maintenance()
 				.repeat(() -> ifLoaded((current) -> current.compactor.run()), Compactor.INTERVAL_NANOS);
-			this.store.listen(() -> ifLoaded((current) -> current.poller.announced()));
+			this.store.listen(this.context.identity().writer(),
+					(index) -> ifLoaded((current) -> current.announced(index)));
 			awaitUniqueAddress(runtime);
 		}
 		catch (RuntimeException | Error ex) {

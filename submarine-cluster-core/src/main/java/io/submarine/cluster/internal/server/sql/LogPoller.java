@@ -3,6 +3,7 @@ package io.submarine.cluster.internal.server.sql;
 import java.time.Duration;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.LongConsumer;
 
 import org.slf4j.Logger;
@@ -38,6 +39,9 @@ final class LogPoller implements ReadIndexSource {
 
 	private static final long HURRY_NANOS = Duration.ofMillis(250).toNanos();
 
+	/** How long an announced row waits for an append of this instance. */
+	private static final Duration MAX_DEFERRAL = Duration.ofMillis(30);
+
 	private static final Logger logger = Loggers.get(LogPoller.class);
 
 	private final LogFollower follower;
@@ -53,6 +57,8 @@ final class LogPoller implements ReadIndexSource {
 	private final Ticker ticker;
 
 	private final AtomicBoolean announced = new AtomicBoolean();
+
+	private final AtomicLong announcedIndex = new AtomicLong();
 
 	private volatile long hurriedNanos;
 
@@ -83,10 +89,29 @@ final class LogPoller implements ReadIndexSource {
 		return Math.min(MIN_INTERVAL_NANOS, TimeUnit.MILLISECONDS.toNanos(2L * (instances.count() - 2)));
 	}
 
-	/** Polls soon, because an instance has announced a row. */
-	void announced() {
-		long delay = this.polledNanos + spacingNanos(this.instances) - this.loop.clock().nanoTime();
-		this.loop.scheduleOnce(this.announced, this::poll, Math.max(0, delay));
+	/** Polls soon, unless this instance has applied the announced row by then. */
+	void announced(long index) {
+		if (index > lastApplied()) {
+			this.announcedIndex.accumulateAndGet(index, Math::max);
+			long delay = this.polledNanos + spacingNanos(this.instances) - this.loop.clock().nanoTime();
+			this.loop.scheduleOnce(this.announced, this::pollIfAnnounced, Math.max(0, delay));
+		}
+	}
+
+	/** An append that is under way will probably return the announced row. */
+	private void pollIfAnnounced() {
+		long index = this.announcedIndex.getAndSet(0);
+		if (index <= lastApplied()) {
+			return;
+		}
+		long spacing = spacingNanos(this.instances);
+		if (spacing > 0 && this.appender.isAppendingForLessThan(MAX_DEFERRAL)) {
+			this.announcedIndex.accumulateAndGet(index, Math::max);
+			this.loop.scheduleOnce(this.announced, this::pollIfAnnounced, spacing);
+		}
+		else {
+			poll();
+		}
 	}
 
 	/** Polls, and returns the nanoseconds until the next poll is due. */

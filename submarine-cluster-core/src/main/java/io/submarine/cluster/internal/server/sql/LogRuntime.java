@@ -122,7 +122,7 @@ final class LogRuntime implements LogFollower.Listener, LogAppender.Host {
 				random);
 		this.poller = new LogPoller(this.follower, this.appender, this.instances, context.store(), threads.reader(),
 				threads.polls());
-		this.announcer = new Announcer(context.store(), this.instances, threads.writer());
+		this.announcer = new Announcer(context.store(), writer, this.instances, threads.writer());
 		this.renewals = new Renewals(context, this.replica, this.follower, this.appender, this.end, threads.renewer());
 		this.commits = new GroupCommit(settings.writes(), threads.timer(), new CommandWriter(this.appender,
 				this.replica, this.instances, new BulkPacing(clock.nanoTime()), threads.timer(), instrumentation));
@@ -178,7 +178,9 @@ final class LogRuntime implements LogFollower.Listener, LogAppender.Host {
 	public void applied(AppliedRow row) {
 		this.instances.applied(row);
 		this.size.applied(row);
-		checkHeap(row.state());
+		if (this.context.settings().isClient()) {
+			checkHeap(row.state());
+		}
 		if (this.joinedIndex == 0) {
 			return;
 		}
@@ -202,7 +204,7 @@ final class LogRuntime implements LogFollower.Listener, LogAppender.Host {
 	private void checkHeap(ClusterState state) {
 		LogSettings settings = this.context.settings();
 		long bytes = Math.max(state.snapshotBytes(), state.storeBytes() + state.transientBytes());
-		if (settings.isClient() && bytes > settings.heapBytes() / 2) {
+		if (bytes > settings.heapBytes() / 2) {
 			this.end.report(Ending.Kind.PERMANENT,
 					("the cluster's data needs %s MB, which is more than half of this client's heap of %s MB. In "
 							+ "database mode, clients hold all data, so increase the heap size (-Xmx)")
@@ -237,6 +239,17 @@ final class LogRuntime implements LogFollower.Listener, LogAppender.Host {
 		InstanceReport.Builder report = this.context.identity().report().setJoinedIndex(this.joinedIndex);
 		this.comparison.addTo(report);
 		return report.build();
+	}
+
+	@Override
+	public boolean announcesWith(RowContent content) {
+		return this.announcer.announcesWith(content);
+	}
+
+	/** Handles the notification of another instance. Any thread can call this method. */
+	void announced(long index) {
+		this.announcer.heard(index);
+		this.poller.announced(index);
 	}
 
 	@Override

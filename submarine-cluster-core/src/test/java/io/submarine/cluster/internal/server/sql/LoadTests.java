@@ -106,6 +106,8 @@ class LoadTests extends LogTestSupport {
 	void rowIsNotAnnouncedAfterASlowAppend() {
 		await(this.loaded.put("session"));
 		advance(1);
+		this.loaded.store.duringNextAppend(() -> this.time.advance(Duration.ofMillis(400)));
+		await(this.loaded.put("first"));
 		long before = this.loaded.store.announcements();
 		this.loaded.store.duringNextAppend(() -> this.time.advance(Duration.ofMillis(400)));
 		await(this.loaded.put("slow"));
