@@ -350,7 +350,7 @@ final class Update<T> {
 
 		private final @Nullable MetadataEntry<byte[]> entry;
 
-		/** Whether the function has returned a value, and its write has begun. */
+		/** Whether the function has returned a value, and its write has started. */
 		private boolean sent;
 
 		Guess(@Nullable MetadataEntry<byte[]> entry) {

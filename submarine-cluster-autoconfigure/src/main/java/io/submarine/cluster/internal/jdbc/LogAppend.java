@@ -18,8 +18,8 @@ import io.submarine.cluster.internal.sqllog.Written;
  * One execution of {@link LogStore#append}.
  * <p>
  * On PostgreSQL, the procedure {@code submarine_append} runs only when all of its
- * arguments have arrived, and commits by itself. An instance that freezes at any point
- * therefore never holds the turn.
+ * arguments have arrived, and commits on the server. An instance that freezes at any
+ * point therefore never holds the turn.
  */
 record LogAppend(String name, RowId anchor, long tag, long writer, ByteString content, boolean announce) {
 

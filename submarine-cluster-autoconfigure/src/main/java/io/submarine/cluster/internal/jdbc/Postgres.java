@@ -28,7 +28,7 @@ public final class Postgres {
 	private Postgres() {
 	}
 
-	/** Returns whether the connection has a session of its own, unlike with a pooler. */
+	/** Returns whether the connection has a dedicated session, unlike with a pooler. */
 	static boolean isDirect(Connection connection) throws SQLException {
 		return HAS_DRIVER && PostgresDriver.isDirect(connection);
 	}

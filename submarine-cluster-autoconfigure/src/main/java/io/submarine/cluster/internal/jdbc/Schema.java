@@ -124,7 +124,7 @@ record Schema(String file, String url) {
 	/**
 	 * Returns the statements of the file, each of which ends with the first semicolon at
 	 * the end of a line that no indented line follows. On PostgreSQL, the revocation is
-	 * the last one.
+	 * the last statement.
 	 */
 	List<String> ddl() {
 		return Stream.of(read().replaceAll("(?m)^--.*$", "").strip().split("(?m);$(?!\\R\\t)"))

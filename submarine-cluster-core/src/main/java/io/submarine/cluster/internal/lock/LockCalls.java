@@ -139,8 +139,8 @@ final class LockCalls implements Executor {
 	}
 
 	/**
-	 * Deletes one ticket and stores another one in the same write, which is settled like
-	 * a {@link #put}.
+	 * Deletes one ticket and stores the next in the same write, which is settled like a
+	 * {@link #put}.
 	 * @param done receives the reply as if it belonged to the put alone
 	 */
 	void replace(String released, Put ticket, Consumer<Reply> done, Consumer<Throwable> failed) {

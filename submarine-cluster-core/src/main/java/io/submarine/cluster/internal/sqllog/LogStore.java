@@ -40,7 +40,7 @@ public interface LogStore extends AutoCloseable {
 	/**
 	 * Appends a row, provided that the anchor exists and that no row of this writer
 	 * follows the anchor. A row whose append has failed may stay hidden from polls until
-	 * a later append succeeds, or until this writer tries again.
+	 * a later append succeeds, or until this writer retries.
 	 * @param anchor the last row that the caller has applied
 	 * @param tag a random number that is new for every call
 	 * @param announce whether to {@link #announce} the row in the same round trip
@@ -111,7 +111,7 @@ public interface LogStore extends AutoCloseable {
 
 	/**
 	 * Reports each index that another writer announces, if the database can deliver
-	 * notifications. Returns at once, and notifications can be lost.
+	 * notifications. Returns immediately, and notifications can be lost.
 	 * @param writer the writer whose notifications are ignored
 	 * @param onAnnounced a callback that does not block
 	 */

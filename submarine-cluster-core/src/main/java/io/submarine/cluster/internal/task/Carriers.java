@@ -31,7 +31,7 @@ final class Carriers {
 
 	/**
 	 * Makes an enqueue the next carrier, or declines it.
-	 * @param canStart whether the worker could start its task at once
+	 * @param canStart whether the worker could start its task immediately
 	 */
 	void offer(Enqueue enqueue, boolean canStart) {
 		boolean accepted = canStart && this.next == null && !this.failed;
@@ -49,8 +49,8 @@ final class Carriers {
 	}
 
 	/**
-	 * Returns how long results should wait for the next enqueue of a series. In a command
-	 * of their own, they would delay that enqueue by a commit.
+	 * Returns how long results should wait for the next enqueue of a series. In a
+	 * separate command, they would delay that enqueue by a commit.
 	 */
 	long nanosUntilNext() {
 		return this.inSeries ? this.seriesEndNanos - this.clock.nanoTime() : 0;

@@ -149,7 +149,7 @@ final class Worker {
 		}
 	}
 
-	/** Adds the next {@link Work} to an enqueue, if its task could start at once. */
+	/** Adds the next {@link Work} to an enqueue, if its task could start immediately. */
 	void offer(Enqueue enqueue) {
 		this.carriers.offer(enqueue, !this.holding && canStart(enqueue.handler));
 		if (this.carriers.isWaiting()) {
@@ -215,8 +215,8 @@ final class Worker {
 	}
 
 	/**
-	 * Reads the outlook from this instance's copy of the data, which needs no round trip.
-	 * The copy may be behind, so it can only prove that a {@link Work} is worth sending.
+	 * Reads the outlook from this instance's copy of the data, without a round trip. The
+	 * copy may be behind, so it can only prove that a {@link Work} is worth sending.
 	 */
 	private void glance(boolean waited) {
 		if (this.calls.client().localServer() == null) {

@@ -3,7 +3,7 @@ package io.submarine.cluster.benchmark.run;
 /**
  * The work that a system has given its database.
  *
- * @param flushes the durable commits, of which those that share a flush count as one
+ * @param flushes the durable commits, counted once if they share a flush
  */
 record Traffic(long roundTrips, long flushes) {
 

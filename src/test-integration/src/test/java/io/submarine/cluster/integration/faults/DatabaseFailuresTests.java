@@ -258,7 +258,7 @@ class DatabaseFailuresTests {
 		cluster.metadata().put("key", "dumped");
 		this.deployment.dumpPostgres(this.url);
 		dropTables();
-		assertCallsFail(cluster, "A table or function of the cluster does not exist");
+		assertCallsFail(cluster, "A table or procedure of the cluster does not exist");
 
 		this.deployment.restorePostgres(this.url);
 
@@ -276,7 +276,7 @@ class DatabaseFailuresTests {
 		assertCallsFail(running, "Restore the tables");
 		assertThat(this.admin.queryForObject("SELECT COUNT(*) FROM submarine_log", Long.class)).isZero();
 		dropTables();
-		assertCallsFail(running, "A table or function of the cluster does not exist");
+		assertCallsFail(running, "A table or procedure of the cluster does not exist");
 		this.contexts.getFirst().close();
 
 		Cluster started = start(this.url);

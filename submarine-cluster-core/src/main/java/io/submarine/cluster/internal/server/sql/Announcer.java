@@ -21,14 +21,14 @@ import io.submarine.cluster.internal.support.concurrent.Loop;
  * holds a server-wide lock, and makes all other instances poll. Rows that follow each
  * other closely therefore share a notification, even if they have different writers. The
  * first row after a pause does not wait for others, because its writer may be waiting for
- * an answer. This class must be used on the loop of the appender, except for
+ * a response. This class must be used on the loop of the appender, except for
  * {@link #heard}.
  * <p>
- * A notification normally travels with an append. It needs a round trip of its own only
- * at the end of a series, or if the effect of a row was not to be expected.
+ * A notification normally travels with an append. It needs a separate round trip only at
+ * the end of a series, or if the effect of a row was not to be expected.
  * <p>
  * Instances that write continuously share one notification per interval, and send none if
- * all instances do so, because each append returns the rows of the others.
+ * all instances do so, because each append returns the rows of all writers.
  * <p>
  * Nothing is announced after an append that has taken longer than the others need to find
  * a row with their periodic poll. The notifications would slow down the appends, and thus

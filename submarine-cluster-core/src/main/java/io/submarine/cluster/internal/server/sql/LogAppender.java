@@ -108,7 +108,7 @@ final class LogAppender {
 		return this.catchUp.lastsLongerThan(time);
 	}
 
-	/** Returns whether an append is under way, and has begun within the given time. */
+	/** Returns whether an append is under way, and has started within the given time. */
 	boolean isAppendingForLessThan(Duration time) {
 		Duration duration = this.trouble.duration();
 		return duration.isPositive() && duration.compareTo(time) < 0;

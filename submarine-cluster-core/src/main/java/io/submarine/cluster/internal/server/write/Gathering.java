@@ -4,7 +4,7 @@ import java.time.Duration;
 
 /**
  * Lets the next log entry wait briefly for the callers of the previous one. Callers that
- * write again at once would otherwise just miss that entry, and each of their writes
+ * write again immediately would otherwise just miss that entry, and each of their writes
  * would wait for two commits. This class is not thread-safe.
  * <p>
  * The wait ends as soon as those callers have returned, so a single caller never waits.
@@ -14,7 +14,7 @@ import java.time.Duration;
  */
 final class Gathering {
 
-	/** A caller that writes again at once does so within this time. */
+	/** A caller that writes again immediately does so within this time. */
 	private static final long MAX_WAIT_NANOS = Duration.ofMillis(5).toNanos();
 
 	private static final int MAX_SKIPPED = 64;
