@@ -22,13 +22,16 @@ public final class CommandText {
 	 * @return {@code true} if no string contains an unpaired surrogate
 	 */
 	public static boolean isValid(Command command) {
+		if (command.hasClaim() && !isValid(command.getClaim())) {
+			return false;
+		}
 		return switch (command.getOperationCase()) {
 			case PUT -> isValid(command.getPut());
 			case INCREMENT -> isValid(command.getIncrement().getKey());
 			case DELETE -> isValid(command.getDelete().getKey());
 			case PUBLISH -> isValid(command.getPublish().getEvent());
 			case TRANSACTION -> isValid(command.getTransaction());
-			case TASK_EDIT -> isValid(command.getTaskEdit()) && isValid(command.getClaim());
+			case TASK_EDIT -> isValid(command.getTaskEdit());
 			case RELAY -> isValid(command.getRelay().getOutbox())
 					&& command.getRelay().getRowsList().stream().allMatch((row) -> isValid(row.getOperation()));
 			case WORK -> isValid(command.getWork());

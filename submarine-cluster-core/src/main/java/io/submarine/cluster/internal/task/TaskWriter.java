@@ -200,7 +200,7 @@ final class TaskWriter {
 		String what = "The change of " + TaskKeys.describe(edit);
 		Command command = Command.newBuilder().setTaskEdit(edit).build();
 		TaskEditResult result = ReplyReader
-			.ofWrite(what, this.observed.write(command, (complete) -> write(what, complete)), Reply::getTaskEdit)
+			.ofWrite(what, this.observed.writeWith(command, (complete) -> write(what, complete)), Reply::getTaskEdit)
 			.await();
 		if (!result.hasClaim()) {
 			TaskKeys.awakenedBy(edit).forEach(this.engine::stored);

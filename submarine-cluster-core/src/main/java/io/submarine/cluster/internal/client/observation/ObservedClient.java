@@ -44,14 +44,15 @@ public final class ObservedClient {
 	}
 
 	public CompletableFuture<Reply> write(String what, Command command, Duration timeout) {
-		return write(command, (complete) -> send(what, complete, timeout));
+		return this.registry.isNoop() ? send(what, command, timeout)
+				: writeWith(command, (complete) -> send(what, complete, timeout));
 	}
 
 	/**
 	 * Observes a write that the caller sends.
 	 * @param sender receives the command with the headers of the observation
 	 */
-	public CompletableFuture<Reply> write(Command command, Function<Command, CompletableFuture<Reply>> sender) {
+	public CompletableFuture<Reply> writeWith(Command command, Function<Command, CompletableFuture<Reply>> sender) {
 		if (this.registry.isNoop()) {
 			return sender.apply(command);
 		}

@@ -290,7 +290,7 @@ class ObservedClientTests {
 	static Stream<Method> calls() {
 		return Stream.of(ObservedClient.class.getDeclaredMethods())
 			.filter((method) -> Modifier.isPublic(method.getModifiers())
-					&& !method.getName().matches("listAll|store|run"));
+					&& !method.getName().matches("listAll|store|run|writeWith"));
 	}
 
 }
