@@ -4,7 +4,9 @@ import java.lang.reflect.Type;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
@@ -78,18 +80,23 @@ class AsyncTemplateTests {
 	void futureCallbacksNeverRunOnTheClientsInternalThread() throws Exception {
 		List<String> threads = new CopyOnWriteArrayList<>();
 		Runnable record = () -> threads.add(Thread.currentThread().getName());
+		int wrongGuesses = 0;
 		for (int i = 0; i < 200; i++) {
 			get(this.metadata.put("a", i).thenRun(record));
 			get(this.metadata.put("a", i, WriteOptions.ifAbsent())
 				.handle((entry, ex) -> threads.add(Thread.currentThread().getName())));
 			get(this.metadata.list("a/", Integer.class).thenRun(record));
 			get(this.metadata.get("a", Integer.class).thenRun(record));
+			Set<Integer> seen = ConcurrentHashMap.newKeySet();
 			get(this.metadata.update("a", Integer.class, (present) -> {
+				seen.add(present);
 				record.run();
-				return present + 1;
+				return present + 1_000;
 			}).thenRun(record));
+			assertThat(seen).contains(i);
+			wrongGuesses += seen.size() - 1;
 		}
-		assertThat(threads).hasSizeGreaterThanOrEqualTo(1_200).doesNotContain(StateMachineClient.ENGINE);
+		assertThat(threads).hasSize(1_200 + wrongGuesses).doesNotContain(StateMachineClient.ENGINE);
 	}
 
 	@Test

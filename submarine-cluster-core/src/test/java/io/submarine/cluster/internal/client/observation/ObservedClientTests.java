@@ -26,6 +26,7 @@ import io.submarine.cluster.internal.client.StateMachineClient;
 import io.submarine.cluster.internal.event.ClusterEventTemplate;
 import io.submarine.cluster.internal.protocol.Command;
 import io.submarine.cluster.internal.protocol.Put;
+import io.submarine.cluster.internal.protocol.Reply;
 import io.submarine.cluster.internal.store.MetadataTemplates;
 import io.submarine.cluster.metadata.AsyncClusterMetadataOperations;
 import io.submarine.cluster.metadata.ClusterMetadataTemplate;
@@ -285,6 +286,18 @@ class ObservedClientTests {
 			assertThat(invocation.getMethod().getName()).isEqualTo(call.getName());
 			assertThat(invocation.getArguments()).isEqualTo(arguments);
 		});
+	}
+
+	@Test
+	void senderReceivesTheUnchangedCommandWhenNoObservationHandlerIsRegistered() {
+		ClusterClient target = mock(ClusterClient.class);
+		Command command = Command.newBuilder().setNumber(7).build();
+		CompletableFuture<Reply> reply = new CompletableFuture<>();
+		assertThat(new ObservedClient(target, ObservationRegistry.create()).writeWith(command, (sent) -> {
+			assertThat(sent).isSameAs(command);
+			return reply;
+		})).isSameAs(reply);
+		Mockito.verifyNoInteractions(target);
 	}
 
 	static Stream<Method> calls() {
