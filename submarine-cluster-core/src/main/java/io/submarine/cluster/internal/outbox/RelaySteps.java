@@ -25,8 +25,8 @@ final class RelaySteps {
 	private static final long PACE_NANOS = Duration.ofMillis(100).toNanos();
 
 	/**
-	 * The number of passes that do not wait, after an interval has collected only one
-	 * commit. The application is then idle, or waits for each task.
+	 * The number of passes that must follow each other closely before the next one waits.
+	 * An application that commits rarely, or waits for each task, is thus never delayed.
 	 */
 	private static final int FREE_PASSES = 20;
 
@@ -48,7 +48,10 @@ final class RelaySteps {
 
 	private long passAt;
 
-	private int freePasses;
+	/** The time until which a pass counts as closely following the previous one. */
+	private long closeUntil;
+
+	private int freePasses = FREE_PASSES;
 
 	RelaySteps(Outbox.Context context, String outbox, Rows table, RowKeys keys) {
 		this.context = context;
@@ -58,6 +61,7 @@ final class RelaySteps {
 		this.sweeps = new Sweeps(context, table, keys, this.sender, this.requests);
 		this.sweepAt = context.nanoTime();
 		this.passAt = this.sweepAt;
+		this.closeUntil = this.sweepAt;
 	}
 
 	/**
@@ -104,9 +108,16 @@ final class RelaySteps {
 		if (now - this.passAt >= 0 || !this.requests.commitsCanWait()) {
 			List<Request> commits = this.requests.take(false);
 			if (!commits.isEmpty()) {
-				this.freePasses = (this.freePasses > 0) ? this.freePasses - 1 : (commits.size() == 1) ? FREE_PASSES : 0;
+				if (this.freePasses > 0) {
+					this.freePasses = Math.min(FREE_PASSES, this.freePasses + ((now - this.closeUntil < 0) ? -1 : 1));
+				}
+				else if (commits.size() == 1) {
+					this.freePasses = FREE_PASSES;
+				}
 				this.passAt = (this.freePasses > 0) ? now : now + PACE_NANOS;
 				pass(commits);
+				long end = this.context.nanoTime();
+				this.closeUntil = end + (end - now);
 			}
 		}
 	}

@@ -88,6 +88,14 @@ class RelayStepsTests {
 		};
 	}
 
+	private void letCommandsTake(Duration time) {
+		var network = this.world.network;
+		this.world.network = (command) -> {
+			this.world.time.advance(time);
+			return network.apply(command);
+		};
+	}
+
 	@Test
 	void pageOfCommitsCostsOneQueryOneCommandAndOneDeletion() throws SQLException {
 		warmUp();
@@ -104,6 +112,7 @@ class RelayStepsTests {
 	@Test
 	void steadyStreamOfTasksSharesCommandsButDelaysNeitherBarriersNorEvents() throws SQLException {
 		warmUp();
+		letCommandsTake(Duration.ofMillis(2));
 		for (int i = 0; i < 1_000; i++) {
 			CompletableFuture<Boolean> done = queue(commit(Action.ENQUEUE, "" + i, ""));
 			this.world.run(this.relay, false, Duration.ofMillis(1));
@@ -122,18 +131,14 @@ class RelayStepsTests {
 	}
 
 	@Test
-	void applicationThatWaitsForEachTaskIsRarelyDelayed() throws SQLException {
-		int delayed = 0;
-		for (int i = 0; i < 100; i++) {
+	void applicationThatLeavesTheRelayMostlyIdleIsNeverDelayed() throws SQLException {
+		letCommandsTake(Duration.ofMillis(2));
+		for (int i = 0; i < 200; i++) {
 			CompletableFuture<Boolean> done = queue(commit(Action.ENQUEUE, "" + i, ""));
-			this.world.run(this.relay, false, Duration.ZERO);
-			if (!done.isDone()) {
-				delayed++;
-				this.world.run(this.relay, false, Duration.ofMillis(100));
-			}
+			this.world.run(this.relay, false, Duration.ofMillis((i % 3 == 0) ? 0 : 3));
+			assertThat(done).isCompleted();
 		}
-		assertThat(delayed).isLessThanOrEqualTo(5);
-		assertThat(this.world.applied).hasSize(100);
+		assertThat(this.world.applied).hasSize(200);
 	}
 
 	@Test
