@@ -302,6 +302,17 @@ class JobScenarioTests {
 		assertThat(planned()).containsExactly("13:00");
 	}
 
+	@Test
+	void delayThatHasElapsedDuringTheCommitOfAResultIsNotAwaitedAgain() {
+		holdRuns();
+		start(Schedules.fixedDelay(Duration.ofMillis(100)), 0);
+		this.sim.await("the first run", 15_000, () -> this.sim.starts.size() == 1);
+		this.sim.cluster.pauseDisks(Duration.ofMillis(400));
+		this.sim.starts.getFirst().end(null);
+		this.sim.advance(450);
+		assertThat(this.sim.starts).hasSize(2);
+	}
+
 	private void holdRuns() {
 		this.sim.onStart = (started) -> {
 		};

@@ -272,6 +272,7 @@ final class Worker {
 			.addAllPlans(plans)
 			.addAllStarting(starting)
 			.addAllShuttingDown(announced);
+		long sentNanos = this.calls.nanoTime();
 		send(work, (result) -> {
 			this.runs.results.acknowledge(results.size(), result.getRefusedList());
 			announced.forEach(this.shuttingDown::remove);
@@ -292,8 +293,20 @@ final class Worker {
 			boolean progress = !results.isEmpty() || !starting.isEmpty() || result.getClaimedCount() > 0
 					|| result.getNoticesCount() > 0 || !offers.equals(result.getOutlook().getOffersList());
 			// A worker that has just finished tasks need not wait for its rivals.
-			follow(result.getOutlook(), !result.getOutlook().getFailedHere(), progress);
+			boolean succeeded = results.stream().allMatch((each) -> each.getKind() == TaskResult.Kind.SUCCEEDED);
+			follow((progress && succeeded) ? aged(result.getOutlook(), sentNanos) : result.getOutlook(),
+					!result.getOutlook().getFailedHere(), progress);
 		});
+	}
+
+	/**
+	 * The outlook of a write is from the start of its commit, so a task can have become
+	 * due while the reply was under way.
+	 */
+	private Outlook aged(Outlook outlook, long sentNanos) {
+		long ageMillis = TimeUnit.NANOSECONDS.toMillis(this.calls.nanoTime() - sentNanos) / 2;
+		boolean due = outlook.getNextMillis() != 0 && outlook.getNextMillis() - outlook.getNowMillis() <= ageMillis;
+		return due ? outlook.toBuilder().setReady(true).build() : outlook;
 	}
 
 	/** Jobs and the next stages of workflows do not wait for an enqueue. */
