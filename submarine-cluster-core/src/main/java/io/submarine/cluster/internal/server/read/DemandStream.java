@@ -22,6 +22,9 @@ abstract class DemandStream<T> implements StreamCall {
 
 	private static final Logger logger = Loggers.get(DemandStream.class);
 
+	/** One step sends a part, and the next one finds nothing further. */
+	private static final int BRIEF_STEPS = 2;
+
 	private final StreamReceiver<T> receiver;
 
 	private final Executor executor;
@@ -104,33 +107,54 @@ abstract class DemandStream<T> implements StreamCall {
 		}
 	}
 
+	/**
+	 * Like {@link #proceed}, but leaves the rest to the executor if other threads keep
+	 * adding work.
+	 */
+	void proceedBriefly() {
+		if (this.signals.getAndIncrement() == 0) {
+			run(BRIEF_STEPS);
+		}
+	}
+
 	private void run() {
+		run(Long.MAX_VALUE);
+	}
+
+	private void run(long maxSteps) {
+		long steps = 0;
 		int seen = 1;
 		do {
-			try {
-				sendAll();
-			}
-			catch (RuntimeException ex) {
-				logger.error("Closing a change feed or scan stream because an exception was thrown while sending data "
-						+ "to its reader", ex);
-				cancel();
+			while (step()) {
+				if (++steps >= maxSteps) {
+					this.executor.execute(this::run);
+					return;
+				}
 			}
 			seen = this.signals.addAndGet(-seen);
 		}
 		while (seen > 0);
 	}
 
-	private void sendAll() {
-		while (!this.ended && !this.cancelled) {
-			LinkException reason = this.failure;
-			if (reason != null) {
-				this.ended = true;
-				this.receiver.onFailure(reason);
-			}
-			else if (this.demand.get() == 0 || !advance()) {
-				return;
-			}
+	/** Returns whether there may be more to send. */
+	private boolean step() {
+		if (this.ended || this.cancelled) {
+			return false;
 		}
+		try {
+			LinkException reason = this.failure;
+			if (reason == null) {
+				return this.demand.get() != 0 && advance();
+			}
+			this.ended = true;
+			this.receiver.onFailure(reason);
+		}
+		catch (RuntimeException ex) {
+			logger.error("Closing a change feed or scan stream because an exception was thrown while sending data "
+					+ "to its reader", ex);
+			cancel();
+		}
+		return false;
 	}
 
 	void send(T part) {

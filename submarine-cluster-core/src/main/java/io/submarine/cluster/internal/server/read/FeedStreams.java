@@ -234,7 +234,7 @@ final class FeedStreams {
 
 		private void proceedIfCurrent() {
 			if (this.sentTo >= 0 && lag(FeedStreams.this.replica.state()) <= SMALL_CHANGES) {
-				proceed();
+				proceedBriefly();
 			}
 			else {
 				signal();

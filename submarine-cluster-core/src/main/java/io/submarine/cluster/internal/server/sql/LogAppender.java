@@ -177,6 +177,15 @@ final class LogAppender {
 	 * @throws LogStoreException if the row was not acknowledged
 	 */
 	void appendNow() {
+		try {
+			appendAndAcknowledge();
+		}
+		finally {
+			this.follower.publish();
+		}
+	}
+
+	private void appendAndAcknowledge() {
 		List<Part> parts = new ArrayList<>();
 		for (Part part = this.waiting.poll(); part != null; part = this.waiting.poll()) {
 			parts.add(part);

@@ -2,6 +2,7 @@ package io.submarine.cluster.internal.server.sql;
 
 import java.util.List;
 import java.util.Map;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.locks.ReentrantLock;
 
 import com.google.protobuf.ByteString;
@@ -48,6 +49,9 @@ final class LogFollower {
 
 	/** Fair, because a stream of reads must not keep an append from seeing its row. */
 	private final ReentrantLock lock = new ReentrantLock(true);
+
+	/** The size of the applied rows that the listener has not been told about. */
+	private final AtomicLong unpublishedBytes = new AtomicLong();
 
 	private volatile RowId anchor;
 
@@ -111,7 +115,8 @@ final class LogFollower {
 
 	/**
 	 * Applies the expected row unless another thread has done so. That takes a poll
-	 * unless the append has returned all rows up to its own.
+	 * unless the append has returned all rows up to its own. The caller must call
+	 * {@link #publish} afterward, so that it can acknowledge the row first.
 	 * @param checked the anchor of the append
 	 * @param returned the rows that the append has returned
 	 * @return the applied row, or {@code null} if it is not visible
@@ -129,7 +134,6 @@ final class LogFollower {
 
 	/** A poll may have moved the anchor since the append was sent. */
 	private void applyReturned(RowId checked, List<LogRow> rows) {
-		long before = this.anchor.index();
 		this.lock.lock();
 		try {
 			RowId previous = checked;
@@ -141,14 +145,15 @@ final class LogFollower {
 			}
 		}
 		finally {
-			unlock(before);
+			this.lock.unlock();
 		}
 	}
 
-	private void unlock(long indexBefore) {
-		this.lock.unlock();
-		if (this.anchor.index() != indexBefore) {
-			this.listener.published();
+	/** Tells the listener about the rows that have been applied since the last call. */
+	void publish() {
+		long bytes = this.unpublishedBytes.getAndSet(0);
+		if (bytes != 0) {
+			this.listener.published(bytes);
 		}
 	}
 
@@ -176,7 +181,6 @@ final class LogFollower {
 	 * instances write faster than this one reads.
 	 */
 	private Page readPage() {
-		long before = this.anchor.index();
 		this.lock.lock();
 		try {
 			if (this.end.hasHappened()) {
@@ -202,7 +206,8 @@ final class LogFollower {
 			throw ex;
 		}
 		finally {
-			unlock(before);
+			this.lock.unlock();
+			publish();
 		}
 	}
 
@@ -302,6 +307,7 @@ final class LogFollower {
 						+ "The command fails in the same way on every instance.", index, fault));
 			this.replica.publish(applied.state(), index);
 			this.anchor = row.id();
+			this.unpublishedBytes.addAndGet(Math.max(1, bytes.size()));
 			AppliedRow result = new AppliedRow(row, content, before, applied);
 			this.listener.applied(result);
 			return result;
@@ -355,8 +361,8 @@ final class LogFollower {
 		/** Called for each row, in order. */
 		void applied(AppliedRow row);
 
-		/** Called after one or more rows. */
-		void published();
+		/** Called after one or more rows of the given total size, without a lock. */
+		void published(long bytes);
 
 	}
 

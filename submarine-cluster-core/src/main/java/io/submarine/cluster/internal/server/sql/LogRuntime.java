@@ -225,8 +225,8 @@ final class LogRuntime implements LogFollower.Listener, LogAppender.Host {
 	}
 
 	@Override
-	public void published() {
-		this.reader.published();
+	public void published(long bytes) {
+		this.reader.published(bytes);
 	}
 
 	@Override

@@ -38,6 +38,8 @@ class FeedStreamsTests {
 
 	private Duration timeToSend = Duration.ZERO;
 
+	private Runnable whileSending = () -> this.time.advance(this.timeToSend);
+
 	private final FeedStreams streams = new FeedStreams(this.replica, (task) -> {
 		this.handoffs++;
 		task.run();
@@ -142,6 +144,19 @@ class FeedStreamsTests {
 		assertThat(handoffsFor(1, 100)).isZero();
 	}
 
+	@Test
+	void publishingThreadIsNotHeldByTheChangesOfAnotherThread() {
+		List<FeedChunk> chunks = open(0, 0, 100);
+		this.whileSending = () -> {
+			if (chunks.size() <= 10) {
+				apply(this.replica.appliedIndex() + 1, "watched");
+				this.streams.published(100);
+			}
+		};
+		assertThat(handoffsFor(1, 100)).isOne();
+		assertThat(chunks).flatExtracting(FeedChunk::getItemsList).hasSize(10);
+	}
+
 	private int handoffsFor(int changes, long bytes) {
 		for (int change = 0; change < changes; change++) {
 			apply(this.replica.appliedIndex() + 1, "watched");
@@ -171,7 +186,7 @@ class FeedStreamsTests {
 			.setFromRevision(from)
 			.build();
 		FeedStreams.FeedStream stream = this.streams.open(request, () -> HISTORY,
-				new Collector(chunks, () -> this.time.advance(this.timeToSend)));
+				new Collector(chunks, () -> this.whileSending.run()));
 		stream.begin();
 		stream.request(demand);
 		return chunks;
