@@ -6,18 +6,24 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
+import java.util.concurrent.BlockingQueue;
+import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.stream.Gatherers;
 
 import io.github.bucket4j.Bucket;
 import io.github.bucket4j.BucketConfiguration;
 import io.submarine.cluster.Cluster;
 import io.submarine.cluster.event.ClusterEventType;
+import io.submarine.cluster.job.ClusterScheduler;
+import io.submarine.cluster.job.JobSchedule;
 import io.submarine.cluster.metadata.ClusterMetadataOperations;
 import io.submarine.cluster.ratelimit.ClusterProxyManager;
 import io.submarine.cluster.session.ClusterSessionRepository;
 import io.submarine.cluster.task.Task;
 import io.submarine.cluster.task.TaskHandler;
+import io.submarine.cluster.task.Workflow;
 import io.submarine.cluster.testing.PostgresServer;
 import io.submarine.cluster.testing.TcpProxy;
 import org.junit.jupiter.api.AfterAll;
@@ -29,6 +35,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.springframework.boot.autoconfigure.AutoConfigurations;
 import org.springframework.boot.context.annotation.Configurations;
 import org.springframework.boot.jdbc.autoconfigure.DataSourceAutoConfiguration;
+import org.springframework.boot.jdbc.autoconfigure.DataSourceTransactionManagerAutoConfiguration;
 import org.springframework.boot.session.autoconfigure.SessionAutoConfiguration;
 import org.springframework.boot.test.util.TestPropertyValues;
 import org.springframework.boot.web.context.servlet.AnnotationConfigServletWebApplicationContext;
@@ -37,6 +44,8 @@ import org.springframework.jdbc.core.JdbcTemplate;
 import org.springframework.jdbc.datasource.SingleConnectionDataSource;
 import org.springframework.mock.web.MockServletContext;
 import org.springframework.session.Session;
+import org.springframework.transaction.PlatformTransactionManager;
+import org.springframework.transaction.support.TransactionTemplate;
 import org.springframework.util.ClassUtils;
 
 import static org.assertj.core.api.Assertions.assertThat;
@@ -65,6 +74,9 @@ class DatabaseRoundTripsTests {
 
 	private final ClusterMetadataOperations entries = this.cluster.metadata();
 
+	private final TransactionTemplate transactions = new TransactionTemplate(
+			measured.getBean(PlatformTransactionManager.class));
+
 	@BeforeAll
 	static void start(@TempDir Path directory) throws IOException {
 		assumeTrue(PostgresServer.isInstalled(), "PostgreSQL is not installed");
@@ -85,11 +97,12 @@ class DatabaseRoundTripsTests {
 					"submarine.cluster.rate-limits.timeout=30s")
 			.applyTo(context);
 		context.register(beans);
-		context.register(Configurations
-			.getClasses(AutoConfigurations.of(ClusterAutoConfiguration.class, DataSourceAutoConfiguration.class,
-					SessionAutoConfiguration.class, integration("session.ClusterSessionAutoConfiguration"),
-					integration("ratelimit.ClusterProxyManagerAutoConfiguration"),
-					integration("scheduling.ClusterSchedulingAutoConfiguration"))));
+		context.register(Configurations.getClasses(AutoConfigurations.of(ClusterAutoConfiguration.class,
+				DataSourceAutoConfiguration.class, DataSourceTransactionManagerAutoConfiguration.class,
+				SessionAutoConfiguration.class, integration("session.ClusterSessionAutoConfiguration"),
+				integration("ratelimit.ClusterProxyManagerAutoConfiguration"),
+				integration("outbox.OutboxAutoConfiguration"),
+				integration("scheduling.ClusterSchedulingAutoConfiguration"))));
 		closeLater(context).refresh();
 		return context;
 	}
@@ -133,7 +146,7 @@ class DatabaseRoundTripsTests {
 
 	@Test
 	void freeLockTakesOneWriteToAcquireAndOneToRelease() {
-		assertThat(count(() -> this.cluster.locks().acquire("free").close()).commits()).isEqualTo(2);
+		assertThat(count(() -> this.cluster.locks().acquire("free").close())).isEqualTo(new Count(2, 2));
 	}
 
 	@Test
@@ -165,10 +178,59 @@ class DatabaseRoundTripsTests {
 	@Test
 	void taskTakesOneCommitToStartAndOneToFinish() {
 		assertThat(count(() -> {
-			this.cluster.tasks().enqueue(Task.of("order", new Placed(1)));
-			runs.acquireUninterruptibly();
-			await().pollInterval(Duration.ofMillis(5)).until(() -> this.cluster.tasks().list("order").isEmpty());
+			this.cluster.tasks().enqueue(order());
+			awaitRun();
 		}).commits()).isEqualTo(2);
+	}
+
+	@Test
+	void workflowTakesOneCommitToStartAndOneForEachStage() {
+		assertThat(count(() -> {
+			String id = this.cluster.workflows().start(Workflow.of(order()).then(order()));
+			runs.acquireUninterruptibly(2);
+			assertThat(this.cluster.workflows().await(id, Duration.ofSeconds(30))).isPresent();
+		}).commits()).isEqualTo(3);
+	}
+
+	/** The application's own commit is not a row of the log. */
+	@Test
+	void taskInATransactionTakesOneCommitEachToRelayStartAndFinishIt() {
+		assertThat(count(() -> {
+			this.transactions.executeWithoutResult((status) -> this.cluster.tasks().enqueue(order()));
+			awaitRun();
+		}).commits()).isEqualTo(3);
+	}
+
+	@Test
+	void eventInATransactionTakesOneCommitToRelayIt() {
+		Semaphore received = new Semaphore(0);
+		try (var _ = this.cluster.events().subscribe(Placed.class, (event) -> received.release())) {
+			assertThat(count(() -> {
+				this.transactions.executeWithoutResult((status) -> this.cluster.events().publish(new Placed(1)));
+				received.acquireUninterruptibly();
+			}).commits()).isOne();
+		}
+	}
+
+	@Test
+	void runOfAJobTakesOneCommitToStartAndOneToFinish() {
+		ClusterScheduler scheduler = measured.getBean(ClusterScheduler.class);
+		BlockingQueue<Long> indexes = new LinkedBlockingQueue<>();
+		scheduler.schedule("job", JobSchedule.fixedDelay(Duration.ofMillis(1)), () -> indexes.add(lastIndex()));
+		await().atMost(Duration.ofSeconds(30)).until(() -> indexes.size() > 20);
+		scheduler.remove("job");
+		assertThat(indexes.stream().gather(Gatherers.windowSliding(2)).map((two) -> two.get(1) - two.get(0)).sorted())
+			.first()
+			.isEqualTo(2L);
+	}
+
+	private static Task order() {
+		return Task.of("order", new Placed(1));
+	}
+
+	private void awaitRun() {
+		runs.acquireUninterruptibly();
+		await().pollInterval(Duration.ofMillis(5)).until(() -> this.cluster.tasks().list("order").isEmpty());
 	}
 
 	private static Count count(Runnable call) {
