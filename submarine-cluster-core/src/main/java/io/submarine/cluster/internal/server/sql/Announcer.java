@@ -1,7 +1,6 @@
 package io.submarine.cluster.internal.server.sql;
 
 import java.time.Duration;
-import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicLong;
 
@@ -27,8 +26,9 @@ import io.submarine.cluster.internal.support.concurrent.Loop;
  * A notification normally travels with an append. It needs a separate round trip only at
  * the end of a series, or if the effect of a row was not to be expected.
  * <p>
- * Instances that write continuously share one notification per interval, and send none if
- * all instances do so, because each append returns the rows of all writers.
+ * An instance that writes continuously needs no notification, because each append returns
+ * the rows of all writers. If all other instances do so, a row is announced only if this
+ * instance then stays idle for as long as it takes to notice that they have stopped.
  * <p>
  * Nothing is announced after an append that has taken longer than the others need to find
  * a row with their periodic poll. The notifications would slow down the appends, and thus
@@ -66,6 +66,9 @@ final class Announcer {
 	/** The duration of the last append. */
 	private long appendNanos;
 
+	/** The moving average of {@link #appendNanos}, in milliseconds. */
+	private double usualAppendMillis;
+
 	/** The end of the last awaited row or notification. */
 	private long idleSinceNanos;
 
@@ -99,11 +102,18 @@ final class Announcer {
 	}
 
 	private boolean isDue(long now) {
-		if (now - this.idleSinceNanos >= pauseNanos()) {
-			return now - this.coveredNanos >= LogPoller.spacingNanos(this.instances) && !this.instances.isAlone();
+		if (areAllOthersBusy()) {
+			return false;
 		}
-		int writers = Math.max(1, this.instances.countWriters(TimeUnit.NANOSECONDS.toMillis(3 * this.appendNanos)));
-		return now - this.announcedNanos >= writers * LogPoller.MIN_INTERVAL_NANOS && writers < this.instances.count();
+		if (now - this.idleSinceNanos >= pauseNanos()) {
+			return now - this.coveredNanos >= LogPoller.spacingNanos(this.instances);
+		}
+		int writers = 1 + this.instances.countBusy(this.usualAppendMillis);
+		return now - this.announcedNanos >= writers * LogPoller.MIN_INTERVAL_NANOS;
+	}
+
+	private boolean areAllOthersBusy() {
+		return this.instances.countBusy(this.usualAppendMillis) >= this.instances.count() - 1;
 	}
 
 	/** Returns the pause that ends a series of rows. */
@@ -137,12 +147,14 @@ final class Announcer {
 		boolean awaited = row.state().revision() != row.before().revision() || row.content().getTopicItemsCount() > 0;
 		boolean inSeries = sentNanos - this.idleSinceNanos < pauseNanos();
 		this.appendNanos = now - sentNanos;
+		this.usualAppendMillis = Pace.average(this.usualAppendMillis, this.appendNanos / 1e6);
 		if (this.included) {
 			announced(sentNanos);
 		}
 		if (awaited && !isSlow() && !this.instances.isAlone()) {
 			this.idleSinceNanos = now;
-			this.seriesEndNanos = now + (inSeries ? pauseNanos() : 0);
+			this.seriesEndNanos = now + (areAllOthersBusy() ? (long) (1e6 * Pace.silenceMillis(this.usualAppendMillis))
+					: inSeries ? pauseNanos() : 0);
 			if (!this.included) {
 				this.pending = row.index();
 				this.loop.scheduleOnce(this.scheduled, this::announceIfDue, 0);

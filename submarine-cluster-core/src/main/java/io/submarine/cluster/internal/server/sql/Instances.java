@@ -5,7 +5,8 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
-import java.util.Optional;
+import java.util.Set;
+import java.util.stream.Collectors;
 
 import org.jspecify.annotations.Nullable;
 
@@ -45,9 +46,11 @@ final class Instances {
 	@GuardedBy("this")
 	private final Map<Long, Instance> known = new HashMap<>();
 
-	/** The time of the last row with commands, for each known instance. */
 	@GuardedBy("this")
-	private final Map<Long, Long> wroteMillis = new HashMap<>();
+	private final Map<Long, Pace> paces = new HashMap<>();
+
+	/** Is kept, because most calls of the application ask for the status. */
+	private volatile Live live = Live.of(List.of());
 
 	/**
 	 * The time that the applied rows cover. It excludes outages and steps of the
@@ -76,16 +79,18 @@ final class Instances {
 		}
 		else if (row.content().hasReport()) {
 			InstanceReport report = row.content().getReport();
-			// Each status check lists all servers, on the thread that also renews leases.
 			ServerAddress address = report.getAddress().isEmpty() ? null : ServerAddress.parse(report.getAddress());
 			Instance seen = new Instance(writer, report, address, this.newestMillis, this.coveredMillis);
 			if (this.known.put(writer, seen) == null) {
 				this.known.values().removeIf((instance) -> !isRemembered(instance));
-				this.wroteMillis.keySet().retainAll(this.known.keySet());
+				this.paces.keySet().retainAll(this.known.keySet());
 			}
 		}
 		if (row.content().getCommandsCount() > 0) {
-			this.wroteMillis.put(writer, this.newestMillis);
+			this.paces.put(writer, this.paces.getOrDefault(writer, Pace.IDLE).after(this.newestMillis));
+		}
+		if (row.content().hasReport() || hasLivenessChanged()) {
+			this.live = Live.of(this.known.values().stream().filter(this::isLive).toList());
 		}
 	}
 
@@ -103,8 +108,13 @@ final class Instances {
 		return this.coveredMillis - instance.coveredMillis() <= REMEMBERED_MILLIS;
 	}
 
-	private synchronized List<Instance> live() {
-		return this.known.values().stream().filter(this::isLive).toList();
+	private synchronized boolean hasLivenessChanged() {
+		for (Instance instance : this.known.values()) {
+			if (isLive(instance) != this.live.writers().contains(instance.writer())) {
+				return true;
+			}
+		}
+		return false;
 	}
 
 	/** Returns whether the applied rows cover enough time to show every live instance. */
@@ -112,21 +122,19 @@ final class Instances {
 		return this.fromFirstRow || this.coveredMillis > LIVE_MILLIS;
 	}
 
-	/** Uses no stream, because it is called for each row. */
-	synchronized int count() {
-		int count = 0;
-		for (Instance instance : this.known.values()) {
-			count += isLive(instance) ? 1 : 0;
-		}
-		return count;
+	int count() {
+		return this.live.writers().size();
 	}
 
-	/** Counts the live instances that have appended a command within the given time. */
-	synchronized int countWriters(long millis) {
+	/**
+	 * Counts the other live instances that append one row after another.
+	 * @param appendMillis the usual duration of an append
+	 */
+	synchronized int countBusy(double appendMillis) {
 		int count = 0;
-		for (Instance instance : this.known.values()) {
-			long wrote = this.wroteMillis.getOrDefault(instance.writer(), 0L);
-			count += (isLive(instance) && Math.abs(this.newestMillis - wrote) <= millis) ? 1 : 0;
+		for (long writer : this.live.writers()) {
+			boolean busy = this.paces.getOrDefault(writer, Pace.IDLE).isBusy(this.newestMillis, appendMillis);
+			count += (busy && writer != this.self) ? 1 : 0;
 		}
 		return count;
 	}
@@ -136,24 +144,18 @@ final class Instances {
 	}
 
 	boolean isHousekeeper() {
-		return housekeeper().filter((instance) -> instance.writer() == this.self).isPresent();
+		Instance housekeeper = this.live.housekeeper();
+		return housekeeper != null && housekeeper.writer() == this.self;
 	}
 
 	/** Returns the housekeeper's ID, or {@code null} if only clients are running. */
 	@Nullable ServerAddress leader() {
-		return housekeeper().filter((instance) -> !instance.isClient()).map(Instance::address).orElse(null);
-	}
-
-	private Optional<Instance> housekeeper() {
-		return live().stream().min(BY_SUITABILITY);
+		Instance housekeeper = this.live.housekeeper();
+		return (housekeeper != null) ? housekeeper.parsed() : null;
 	}
 
 	List<ServerAddress> servers() {
-		return liveServers().stream().map(Instance::address).distinct().sorted().toList();
-	}
-
-	private List<Instance> liveServers() {
-		return live().stream().filter((instance) -> !instance.isClient()).toList();
+		return this.live.addresses();
 	}
 
 	/** Returns whether the given instance has joined before this one. */
@@ -165,7 +167,8 @@ final class Instances {
 
 	/** Returns whether an older instance that has not timed out has the given ID. */
 	boolean isTaken(ServerAddress address) {
-		return liveServers().stream()
+		return this.live.servers()
+			.stream()
 			.anyMatch((instance) -> instance.address().equals(address) && isOlder(instance.writer()));
 	}
 
@@ -196,6 +199,18 @@ final class Instances {
 			.mapToInt((instance) -> instance.report().getReady() ? instance.report().getFormatLevel() : 0)
 			.min()
 			.orElse(0);
+	}
+
+	private record Live(Set<Long> writers, List<Instance> servers, List<ServerAddress> addresses,
+			@Nullable Instance housekeeper) {
+
+		static Live of(List<Instance> all) {
+			List<Instance> servers = all.stream().filter((instance) -> !instance.isClient()).toList();
+			return new Live(all.stream().map(Instance::writer).collect(Collectors.toUnmodifiableSet()), servers,
+					servers.stream().map(Instance::address).distinct().sorted().toList(),
+					all.stream().min(BY_SUITABILITY).orElse(null));
+		}
+
 	}
 
 	private record Instance(long writer, InstanceReport report, @Nullable ServerAddress parsed, long seenMillis,

@@ -96,20 +96,40 @@ class RoundTripsTests extends LogTestSupport {
 	}
 
 	@Test
-	void instancesThatAllWriteContinuouslyAnnounceOnlyTheEndOfTheSeries() {
-		Runnable writeOnBoth = () -> {
-			this.first.store.duringNextAppend(() -> {
-				await(this.second.put("other"));
-				this.time.advance(Duration.ofMillis(5));
-			});
-			await(this.first.put("own"));
-		};
-		IntStream.range(0, 3).forEach((i) -> writeOnBoth.run());
+	void instanceThatWritesContinuouslyIsToldOnlyOfTheEndOfASeriesDespiteJitter() {
+		IntStream.range(0, 40).forEach((i) -> writeOnBoth(0));
 		long before = this.first.store.announcements();
-		IntStream.range(0, 20).forEach((i) -> writeOnBoth.run());
+		IntStream.range(0, 20).forEach((i) -> writeOnBoth((i % 5 == 0) ? 8 : 0));
 		assertThat(this.first.store.announcements()).isEqualTo(before);
-		this.time.advance(Duration.ofMillis(10));
+		this.time.advance(Duration.ofMillis(20));
 		assertThat(this.first.store.announcements()).isEqualTo(before + 1);
+	}
+
+	@Test
+	void instanceThatHasStoppedWritingIsNotifiedAgain() {
+		IntStream.range(0, 40).forEach((i) -> writeOnBoth(0));
+		this.time.advance(Duration.ofMillis(30));
+		long before = this.first.store.announcements();
+		await(this.first.put("k"));
+		advance(0);
+		assertThat(this.first.store.announcements()).isEqualTo(before + 1);
+	}
+
+	@Test
+	void instancesThatRespondToEachOtherAnnounceEachRow() {
+		long before = this.first.store.announcements();
+		IntStream.range(0, 60).forEach((i) -> writeOnBoth(5));
+		assertThat(this.first.store.announcements()).isEqualTo(before + 60);
+	}
+
+	/** The append of the first instance takes 5 ms. */
+	private void writeOnBoth(long pauseMillis) {
+		this.time.advance(Duration.ofMillis(pauseMillis));
+		this.first.store.duringNextAppend(() -> {
+			await(this.second.put("other"));
+			this.time.advance(Duration.ofMillis(5));
+		});
+		await(this.first.put("own"));
 	}
 
 	@Test
