@@ -138,11 +138,12 @@ public final class Features {
 
 	/**
 	 * A slow machine needs several turns even for the quick compiler. That compiler also
-	 * looks idle while too few calls have been made to trigger it.
+	 * looks idle while too few calls have been made to trigger it, and each writer has
+	 * its own compiler.
 	 */
 	private void warmUpQuickly(Line line, List<Contestant> running) {
-		long missingCalls = this.options.main ? QUICK_WARM_UP_CALLS : 0;
-		for (int i = 0; i < QUICK_WARM_UP_TURNS; i++) {
+		long missingCalls = this.options.main ? (long) QUICK_WARM_UP_CALLS * line.row().writers : 0;
+		for (int i = 0; i < QUICK_WARM_UP_TURNS * line.row().writers; i++) {
 			Optional<Turn> turn = line.run(2 * this.options.millis, running);
 			missingCalls -= turn.map(Turn::calls).orElse(0L);
 			if (missingCalls <= 0 && turn.filter(CompilerProgress::isBusy).isEmpty()) {
