@@ -32,7 +32,7 @@ record Pace(long lastMillis, double intervalMillis) {
 	}
 
 	Pace after(long rowMillis) {
-		return new Pace(rowMillis, average(this.intervalMillis, Math.abs(rowMillis - this.lastMillis)));
+		return new Pace(rowMillis, average(this.intervalMillis, (double) Math.abs(rowMillis - this.lastMillis)));
 	}
 
 	/** Returns whether the instance appends one row after another. */
