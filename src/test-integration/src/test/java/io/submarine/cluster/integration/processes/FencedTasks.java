@@ -1,7 +1,6 @@
 package io.submarine.cluster.integration.processes;
 
 import java.util.Comparator;
-import java.util.List;
 import java.util.Set;
 import java.util.UUID;
 import java.util.concurrent.Callable;
@@ -40,7 +39,12 @@ public class FencedTasks {
 	/** The start of all lines that {@link #check} needs. */
 	public static final String PREFIX = "fenced task ";
 
+	/** The groups run one task at a time, so many instances would outpace them. */
+	private static final int MAX_BACKLOG = 100;
+
 	private final Cluster cluster;
+
+	private volatile int backlog;
 
 	FencedTasks(Cluster cluster) {
 		this.cluster = cluster;
@@ -80,13 +84,15 @@ public class FencedTasks {
 	public void enqueue() {
 		String group = "group-" + ThreadLocalRandom.current().nextInt(3);
 		try {
-			for (UUID id : List.of(UUID.randomUUID(), UUID.randomUUID())) {
+			for (int i = 0; i < 2 && this.backlog < MAX_BACKLOG; i++) {
+				UUID id = UUID.randomUUID();
 				this.cluster.tasks().enqueue(Task.of("fenced", group).id(id.toString()).group(group));
 				System.out.println(PREFIX + id + " acknowledged.");
 			}
+			this.backlog = this.cluster.tasks().list("fenced").size();
 		}
 		catch (ClusterException ex) {
-			System.out.println("A task was not acknowledged: " + ex);
+			System.out.println("Failed to enqueue or count tasks: " + ex);
 		}
 	}
 
