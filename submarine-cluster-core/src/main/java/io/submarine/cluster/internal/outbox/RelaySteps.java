@@ -25,8 +25,8 @@ final class RelaySteps {
 	private static final long PACE_NANOS = Duration.ofMillis(100).toNanos();
 
 	/**
-	 * The number of passes that must follow each other closely before the next one waits.
-	 * An application that commits rarely, or waits for each task, is thus never delayed.
+	 * The number of passes that must follow each other closely before passes wait. An
+	 * application that commits rarely, or waits for each task, is thus never delayed.
 	 */
 	private static final int FREE_PASSES = 20;
 
@@ -48,7 +48,7 @@ final class RelaySteps {
 
 	private long passAt;
 
-	/** The time until which a pass counts as closely following the previous one. */
+	/** A pass that starts before this time closely follows the previous pass. */
 	private long closeUntil;
 
 	private int freePasses = FREE_PASSES;

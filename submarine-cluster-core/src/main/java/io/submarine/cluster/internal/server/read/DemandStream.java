@@ -22,7 +22,7 @@ abstract class DemandStream<T> implements StreamCall {
 
 	private static final Logger logger = Loggers.get(DemandStream.class);
 
-	/** One step sends a part, and the next one finds nothing further. */
+	/** The first step sends a part, and the second step finds nothing further. */
 	private static final int BRIEF_STEPS = 2;
 
 	private final StreamReceiver<T> receiver;

@@ -26,9 +26,10 @@ import io.submarine.cluster.internal.support.concurrent.Loop;
  * A notification normally travels with an append. It needs a separate round trip only at
  * the end of a series, or if the effect of a row was not to be expected.
  * <p>
- * An instance that writes continuously needs no notification, because each append returns
- * the rows of all writers. If all other instances do so, a row is announced only if this
- * instance then stays idle for as long as it takes to notice that they have stopped.
+ * An instance that writes continuously does not need notifications, because each append
+ * returns the rows of all writers. If all other instances do so, a row is announced only
+ * if this instance then stays idle for as long as it takes to notice that they have
+ * stopped.
  * <p>
  * Nothing is announced after an append that has taken longer than the others need to find
  * a row with their periodic poll. The notifications would slow down the appends, and thus

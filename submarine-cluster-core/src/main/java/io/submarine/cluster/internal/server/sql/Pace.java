@@ -8,7 +8,7 @@ package io.submarine.cluster.internal.server.sql;
  */
 record Pace(long lastMillis, double intervalMillis) {
 
-	/** Longer times count as this one, so that the average soon forgets a pause. */
+	/** Longer times are cut to this limit, so that the average soon forgets a pause. */
 	private static final double MAX_MILLIS = 100;
 
 	/**
