@@ -49,6 +49,8 @@ ALTER TABLE submarine_log ADD COLUMN IF NOT EXISTS confirmed BOOLEAN NOT NULL DE
 -- The first transaction takes the turn and inserts the row. It does not wait for the disk, so writers share a flush.
 -- The second one confirms the rows of the writer, and its flush covers all earlier rows. Instances read the log only
 -- up to the last confirmed row. The third one notifies them, and is separate because it takes a server-wide lock.
+-- Canceling the second commit would show rows that the standby lacks, so only the waits for locks have a timeout.
+-- A further call of the same writer waits for that commit's row lock, which leaves one waiting session per writer.
 -- The result includes the small rows between the anchor and the new row, which spares the writer a query.
 -- The key of the turn contains the ID of the table, because all schemas of a database share advisory locks.
 -- Plans are kept, and must still use the index after the log has grown.
@@ -61,7 +63,8 @@ CREATE OR REPLACE PROCEDURE submarine_append(log_name VARCHAR, anchor BIGINT, an
 			COMMIT;
 			SET TRANSACTION ISOLATION LEVEL READ COMMITTED;
 		END IF;
-		setting := set_config(''enable_seqscan'', ''off'', true) || set_config(''synchronous_commit'', ''off'', true);
+		setting := set_config(''enable_seqscan'', ''off'', true) || set_config(''lock_timeout'', ''3s'', true)
+			|| set_config(''synchronous_commit'', ''off'', true);
 		PERFORM pg_advisory_xact_lock(tableoid::int, hashtext(name)) FROM submarine_head WHERE name = log_name;
 		INSERT INTO submarine_log (name, idx, tag, writer, time_ms, content, confirmed)
 			SELECT log_name, MAX(idx + 1), row_tag, row_writer, EXTRACT(EPOCH FROM clock_timestamp()) * 1000, row_content, FALSE
@@ -69,9 +72,17 @@ CREATE OR REPLACE PROCEDURE submarine_append(log_name VARCHAR, anchor BIGINT, an
 			HAVING SUM(CASE WHEN idx = anchor AND tag = anchor_tag THEN 1 WHEN writer = row_writer THEN 2 ELSE 0 END) = 1
 			ON CONFLICT (name, idx) DO NOTHING RETURNING idx, time_ms INTO row_index, row_time;
 		COMMIT AND CHAIN;
-		setting := set_config(''enable_seqscan'', ''off'', true) || set_config(''client_min_messages'', ''warning'', true);
+		setting := set_config(''enable_seqscan'', ''off'', true) || set_config(''lock_timeout'', ''3s'', true)
+			|| set_config(''client_min_messages'', ''warning'', true);
 		IF current_setting(''synchronous_commit'') IN (''off'', ''local'') THEN
 			setting := set_config(''synchronous_commit'', ''on'', true);
+		END IF;
+		IF row_index IS NULL THEN
+			BEGIN
+				PERFORM FROM submarine_log WHERE name = log_name AND idx > anchor AND writer = row_writer FOR UPDATE;
+			EXCEPTION WHEN lock_not_available THEN
+				RAISE statement_completion_unknown USING MESSAGE = ''an earlier commit is still waiting'';
+			END;
 		END IF;
 		UPDATE submarine_log SET confirmed = TRUE WHERE name = log_name AND idx > anchor AND writer = row_writer;
 		IF row_index IS NOT NULL AND NOT FOUND THEN
@@ -79,11 +90,11 @@ CREATE OR REPLACE PROCEDURE submarine_append(log_name VARCHAR, anchor BIGINT, an
 		END IF;
 		COMMIT;
 		IF row_index IS NOT NULL AND channel <> '''' THEN
-			PERFORM pg_notify(channel, row_writer || '' '' || row_index);
+			PERFORM set_config(''lock_timeout'', ''3s'', true), pg_notify(channel, row_writer || '' '' || row_index);
 			COMMIT;
 		END IF;
 		IF row_index - anchor BETWEEN 2 AND 64 THEN
-			setting := set_config(''enable_seqscan'', ''off'', true);
+			setting := set_config(''enable_seqscan'', ''off'', true) || set_config(''lock_timeout'', ''3s'', true);
 			SELECT array_agg(ARRAY[idx, tag, writer, time_ms] ORDER BY idx), array_agg(content ORDER BY idx)
 				INTO earlier_rows, earlier_contents FROM submarine_log
 				WHERE name = log_name AND idx > anchor AND idx < row_index AND OCTET_LENGTH(content) <= 16384;

@@ -45,7 +45,7 @@ final class Connections {
 		this.dataSource = dataSource;
 		this.clock = clock;
 		this.copyable = isHikari(dataSource);
-		this.writes = new Statements(source("write", limited), JdbcLogStore.TIMEOUT_SECONDS, true, clock);
+		this.writes = Statements.forAppends(source("write", limited), JdbcLogStore.TIMEOUT_SECONDS, clock);
 		this.reads = new Statements(source("read", limited), JdbcLogStore.TIMEOUT_SECONDS, true, clock);
 		this.maintenance = new Statements(source("maintenance", limited), MAINTENANCE_TIMEOUT_SECONDS, false, clock);
 	}

@@ -41,7 +41,8 @@ public final class JdbcLogStore implements LogStore {
 
 	/**
 	 * The time after which an append or a poll is canceled. If the database does not
-	 * respond, the connection is closed one second later.
+	 * respond, the connection is closed one second later. The procedure
+	 * {@code submarine_append} repeats this value.
 	 */
 	static final int TIMEOUT_SECONDS = 3;
 

@@ -43,6 +43,9 @@ final class Statements {
 
 	private final boolean permanent;
 
+	/** Whether a direct session of PostgreSQL enforces the timeout by itself. */
+	private final boolean serverTimeout;
+
 	private final Clock clock;
 
 	@GuardedBy("this")
@@ -65,10 +68,23 @@ final class Statements {
 	 * between statements
 	 */
 	Statements(ConnectionSource connections, int timeoutSeconds, boolean permanent, Clock clock) {
+		this(connections, timeoutSeconds, permanent, true, clock);
+	}
+
+	private Statements(ConnectionSource connections, int timeoutSeconds, boolean permanent, boolean serverTimeout,
+			Clock clock) {
+		this.serverTimeout = serverTimeout;
 		this.connections = connections;
 		this.timeoutSeconds = timeoutSeconds;
 		this.permanent = permanent;
 		this.clock = clock;
+	}
+
+	/**
+	 * Creates an instance with a permanent connection that is suitable for {@link #call}.
+	 */
+	static Statements forAppends(ConnectionSource connections, int timeoutSeconds, Clock clock) {
+		return new Statements(connections, timeoutSeconds, true, false, clock);
 	}
 
 	/**
@@ -93,7 +109,7 @@ final class Statements {
 				this.direct = this.permanent && schema.isPostgres() && this.connections.isPrivate()
 						&& Postgres.isDirect(opened.connection);
 				if (this.direct) {
-					Postgres.tune(opened.connection, this.timeoutSeconds);
+					Postgres.tune(opened.connection, this.serverTimeout ? this.timeoutSeconds : 0);
 				}
 			}
 			catch (SQLException | RuntimeException ex) {
@@ -118,7 +134,7 @@ final class Statements {
 	}
 
 	void execute(String statement) throws SQLException {
-		run(statement, false, 1, PreparedStatement::executeUpdate);
+		run(statement, Kind.PLAIN, 1, PreparedStatement::executeUpdate);
 	}
 
 	/**
@@ -152,7 +168,7 @@ final class Statements {
 			throws SQLException {
 		boolean postgres = connect().schema.isPostgres();
 		try {
-			return run(statement, postgres, attempts,
+			return run(statement, postgres ? Kind.DURABLE : Kind.PLAIN, attempts,
 					confirmed(postgres, (prepared) -> postgres ? hasResult(prepared) : prepared.executeUpdate() > 0),
 					parameters);
 		}
@@ -172,11 +188,12 @@ final class Statements {
 
 	/**
 	 * Runs work that calls a PostgreSQL procedure once, and checks the procedure's
-	 * commits as {@link #update} does. Unlike the commit of a statement, they are subject
-	 * to the server's timeout.
+	 * commits as {@link #update} does. The call is never canceled, because that would
+	 * make its commit visible without the standby. The procedure must limit its other
+	 * waits, and the network timeout abandons it.
 	 */
 	<T> T call(String statement, Work<PreparedStatement, T> work, Object... parameters) throws SQLException {
-		return run(statement, false, 1, confirmed(true, work), parameters);
+		return run(statement, Kind.PROCEDURE, 1, confirmed(true, work), parameters);
 	}
 
 	private <T> Work<PreparedStatement, T> confirmed(boolean postgres, Work<PreparedStatement, T> write) {
@@ -199,7 +216,7 @@ final class Statements {
 	}
 
 	<T> List<T> query(String statement, Work<ResultSet, T> mapper, Object... parameters) throws SQLException {
-		return run(statement, false, MAX_ATTEMPTS, (prepared) -> {
+		return run(statement, Kind.PLAIN, MAX_ATTEMPTS, (prepared) -> {
 			try (ResultSet result = prepared.executeQuery()) {
 				List<T> rows = new ArrayList<>();
 				while (result.next()) {
@@ -212,7 +229,7 @@ final class Statements {
 
 	/** Runs work that executes a prepared query and reads its results. */
 	<T> T read(String statement, Work<PreparedStatement, T> work, Object... parameters) throws SQLException {
-		return run(statement, false, MAX_ATTEMPTS, work, parameters);
+		return run(statement, Kind.PLAIN, MAX_ATTEMPTS, work, parameters);
 	}
 
 	/**
@@ -223,11 +240,16 @@ final class Statements {
 		return repeat(MAX_ATTEMPTS, (current) -> current.withStatement(work));
 	}
 
-	private <T> T run(String statement, boolean durable, int attempts, Work<PreparedStatement, T> work,
-			Object... parameters) throws SQLException {
+	private <T> T run(String statement, Kind kind, int attempts, Work<PreparedStatement, T> work, Object... parameters)
+			throws SQLException {
 		return repeat(attempts, (current) -> {
-			// The server's timeout does not cover a commit's wait for the standby.
-			PreparedStatement prepared = current.prepare(statement, durable, durable || !this.direct);
+			boolean timed = switch (kind) {
+				case PLAIN -> !this.direct || !this.serverTimeout;
+				// The server's timeout does not cover a commit's wait for the standby.
+				case DURABLE -> true;
+				case PROCEDURE -> false;
+			};
+			PreparedStatement prepared = current.prepare(statement, kind == Kind.DURABLE, timed);
 			boolean large = false;
 			for (int i = 0; i < parameters.length; i++) {
 				large |= parameters[i] instanceof byte[] bytes && bytes.length > BUFFERED_BYTES;
@@ -344,6 +366,12 @@ final class Statements {
 		this.closed = true;
 		release();
 		this.connections.reset();
+	}
+
+	private enum Kind {
+
+		PLAIN, DURABLE, PROCEDURE
+
 	}
 
 	/**

@@ -117,12 +117,22 @@ class PostgresTests {
 		this.stores.forEach(LogStore::close);
 	}
 
-	@Test
-	void appendFailsWhenItTimesOutWaitingForTheSynchronousStandby() {
-		LogStore store = open("shop", this.url);
-		created(store);
-		loseStandby();
-		assertFails(() -> store.append(FIRST, 2, 7, DATA), Problem.UNAVAILABLE, true, "database");
+	@ParameterizedTest
+	@ValueSource(booleans = { false, true })
+	void appendsThatTimeOutWithoutTheStandbyShowNoRowAndOccupyOneSession(boolean pooled) {
+		assumeTrue(!pooled || PgBouncer.isInstalled(), "PgBouncer is not installed");
+		try (PgBouncer bouncer = pooled ? new PgBouncer(this.url) : null) {
+			LogStore store = created(open("shop", (bouncer != null) ? bouncer.route(this.url) : this.url));
+			loseStandby();
+			assertFails(() -> store.append(FIRST, 2, 7, DATA), Problem.UNAVAILABLE, true, "database");
+			assertFails(() -> store.append(FIRST, 3, 7, DATA), Problem.UNAVAILABLE, true, "synchronous standby");
+			assertThat(store.poll(1)).extracting(LogRow::id).containsExactly(FIRST);
+			assertThat(this.admin.queryForList("SELECT 1 FROM pg_stat_activity WHERE wait_event = 'SyncRep' "
+					+ "AND query LIKE 'CALL%' AND datname = current_database()"))
+				.hasSize(1);
+			requireStandby("");
+			await().atMost(LIMIT).until(() -> store.poll(1).size() == 2);
+		}
 	}
 
 	@ParameterizedTest
