@@ -43,7 +43,7 @@ final class Statements {
 
 	private final boolean permanent;
 
-	/** Whether a direct session of PostgreSQL enforces the timeout by itself. */
+	/** Whether a direct session of PostgreSQL enforces the timeout on the server. */
 	private final boolean serverTimeout;
 
 	private final Clock clock;

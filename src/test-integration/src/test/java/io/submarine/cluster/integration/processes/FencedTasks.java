@@ -39,7 +39,7 @@ public class FencedTasks {
 	/** The start of all lines that {@link #check} needs. */
 	public static final String PREFIX = "fenced task ";
 
-	/** The groups run one task at a time, so many instances would outpace them. */
+	/** The groups run one task at a time, and ten instances would outpace them. */
 	private static final int MAX_BACKLOG = 100;
 
 	private final Cluster cluster;
