@@ -50,7 +50,15 @@ final class InstanceWorkload {
 	/** A lookup is to follow its commit before the relay has finished. */
 	private static final long LOOKUP_PAUSE = Duration.ofMillis(2).toNanos();
 
+	/**
+	 * Three instances saturate a small machine. With the same load on each of ten, tasks
+	 * would be enqueued faster than they run, and a round would take many minutes.
+	 */
+	private static final Duration PAUSE_PER_EXTRA_INSTANCE = Duration.ofMillis(150);
+
 	private final PurchaseWorkload purchases;
+
+	private final Duration extraPause;
 
 	private final AtomicLong numbers = new AtomicLong();
 
@@ -84,8 +92,14 @@ final class InstanceWorkload {
 
 	private volatile boolean stopped;
 
-	InstanceWorkload(PurchaseWorkload purchases) {
+	InstanceWorkload(PurchaseWorkload purchases, int replicas) {
 		this.purchases = purchases;
+		this.extraPause = PAUSE_PER_EXTRA_INSTANCE.multipliedBy(Math.max(0, replicas - 3));
+	}
+
+	/** Returns how much longer each source of load pauses in a large cluster. */
+	Duration extraPause() {
+		return this.extraPause;
 	}
 
 	/** Suspends or resumes the reads, and waits for those that are in flight. */
@@ -101,13 +115,14 @@ final class InstanceWorkload {
 
 	void add(Instance instance) {
 		this.threads.removeIf((thread) -> !thread.isAlive());
-		repeat(instance, UNIQUE_PAUSE, () -> writeUniqueKey(instance));
-		repeat(instance, PAUSE, () -> useSharedKey(instance));
-		repeat(instance, PAUSE, () -> observeLocks(instance));
+		long extra = this.extraPause.toNanos();
+		repeat(instance, UNIQUE_PAUSE + extra / 4, () -> writeUniqueKey(instance));
+		repeat(instance, PAUSE + extra, () -> useSharedKey(instance));
+		repeat(instance, PAUSE + extra, () -> observeLocks(instance));
 		// Two threads make the transactions of one instance overlap.
-		repeat(instance, PurchaseWorkload.PAUSE.toNanos(), () -> this.purchases.change(instance));
-		repeat(instance, PurchaseWorkload.PAUSE.toNanos(), () -> this.purchases.change(instance));
-		repeat(instance, LOOKUP_PAUSE, () -> lookUpReminder(instance));
+		repeat(instance, PurchaseWorkload.PAUSE.toNanos() + extra, () -> this.purchases.change(instance));
+		repeat(instance, PurchaseWorkload.PAUSE.toNanos() + extra, () -> this.purchases.change(instance));
+		repeat(instance, LOOKUP_PAUSE + extra, () -> lookUpReminder(instance));
 	}
 
 	private void lookUpReminder(Instance instance) {

@@ -61,12 +61,12 @@ class RandomDatabaseFaultsTests {
 
 	private final PurchaseWorkload purchases = new PurchaseWorkload();
 
-	private final InstanceWorkload load = new InstanceWorkload(this.purchases);
-
 	private final long seed = FaultForm.seed();
 
 	private final int replicas = Integer.getInteger("faults.replicas",
 			FaultForm.choose(2, new Random(this.seed).nextInt(1, 4)));
+
+	private final InstanceWorkload load = new InstanceWorkload(this.purchases, this.replicas);
 
 	private int lostWrites;
 

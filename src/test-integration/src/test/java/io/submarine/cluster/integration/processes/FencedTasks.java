@@ -39,12 +39,7 @@ public class FencedTasks {
 	/** The start of all lines that {@link #check} needs. */
 	public static final String PREFIX = "fenced task ";
 
-	/** The groups run one task at a time, and ten instances would outpace them. */
-	private static final int MAX_BACKLOG = 100;
-
 	private final Cluster cluster;
-
-	private volatile int backlog;
 
 	FencedTasks(Cluster cluster) {
 		this.cluster = cluster;
@@ -80,19 +75,18 @@ public class FencedTasks {
 	}
 
 	/** Enqueues two tasks of one group, so that they compete for its limit. */
-	@Scheduled(fixedDelay = 1_000)
+	@Scheduled(fixedDelayString = "#{1000 + ${extra-millis:0}}")
 	public void enqueue() {
 		String group = "group-" + ThreadLocalRandom.current().nextInt(3);
 		try {
-			for (int i = 0; i < 2 && this.backlog < MAX_BACKLOG; i++) {
+			for (int i = 0; i < 2; i++) {
 				UUID id = UUID.randomUUID();
 				this.cluster.tasks().enqueue(Task.of("fenced", group).id(id.toString()).group(group));
 				System.out.println(PREFIX + id + " acknowledged.");
 			}
-			this.backlog = this.cluster.tasks().list("fenced").size();
 		}
 		catch (ClusterException ex) {
-			System.out.println("Failed to enqueue or count tasks: " + ex);
+			System.out.println("Failed to enqueue a task: " + ex);
 		}
 	}
 

@@ -37,7 +37,7 @@ public class FencedWorkflows {
 		assertThat(logs.lines().filter((line) -> line.contains(BROKEN))).as("workflows with wrong parts").isEmpty();
 	}
 
-	@Scheduled(fixedDelay = 1_500)
+	@Scheduled(fixedDelayString = "#{1500 + ${extra-millis:0}}")
 	public void start() {
 		try {
 			String id = this.cluster.workflows()
