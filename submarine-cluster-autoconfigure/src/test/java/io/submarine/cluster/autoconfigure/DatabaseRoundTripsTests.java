@@ -6,9 +6,11 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
+import java.util.Queue;
 import java.util.concurrent.BlockingQueue;
+import java.util.concurrent.Callable;
+import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.LinkedBlockingQueue;
-import java.util.concurrent.Semaphore;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.stream.Gatherers;
 
@@ -19,9 +21,11 @@ import io.submarine.cluster.event.ClusterEventType;
 import io.submarine.cluster.job.ClusterScheduler;
 import io.submarine.cluster.job.JobSchedule;
 import io.submarine.cluster.metadata.ClusterMetadataOperations;
+import io.submarine.cluster.metadata.Transaction;
 import io.submarine.cluster.ratelimit.ClusterProxyManager;
 import io.submarine.cluster.session.ClusterSessionRepository;
 import io.submarine.cluster.task.Task;
+import io.submarine.cluster.task.TaskContext;
 import io.submarine.cluster.task.TaskHandler;
 import io.submarine.cluster.task.Workflow;
 import io.submarine.cluster.testing.PostgresServer;
@@ -60,7 +64,10 @@ import static org.junit.jupiter.api.Assumptions.assumeTrue;
 @Tag("server")
 class DatabaseRoundTripsTests {
 
-	private static final Semaphore runs = new Semaphore(0);
+	private static final int CALLS = 20;
+
+	/** The key of each run's lock, which exists until the run has finished. */
+	private static final Queue<String> runs = new ConcurrentLinkedQueue<>();
 
 	private static final List<AutoCloseable> resources = new ArrayList<>();
 
@@ -69,6 +76,9 @@ class DatabaseRoundTripsTests {
 	private static JdbcTemplate admin;
 
 	private static ConfigurableApplicationContext measured;
+
+	/** Shows when work has finished, because its reads do not pass the proxy. */
+	private static Cluster other;
 
 	private final Cluster cluster = measured.getBean(Cluster.class);
 
@@ -84,7 +94,7 @@ class DatabaseRoundTripsTests {
 		String url = server.createDatabase();
 		admin = new JdbcTemplate(closeLater(new SingleConnectionDataSource(url, true)));
 		proxy = closeLater(new TcpProxy(server.port()));
-		instance(url, directory.resolve("other"), Object.class);
+		other = instance(url, directory.resolve("other"), Object.class).getBean(Cluster.class);
 		measured = instance(proxy.inFrontOf(url), directory.resolve("measured"), Handler.class);
 	}
 
@@ -176,81 +186,98 @@ class DatabaseRoundTripsTests {
 	}
 
 	@Test
-	void taskTakesOneCommitToStartAndOneToFinish() {
+	void taskTakesOneWriteToStartAndOneToFinish() {
 		assertThat(count(() -> {
 			this.cluster.tasks().enqueue(order());
-			awaitRun();
-		}).commits()).isEqualTo(2);
+			awaitRuns(1);
+		})).isEqualTo(new Count(2, 2));
 	}
 
 	@Test
-	void workflowTakesOneCommitToStartAndOneForEachStage() {
+	void workflowTakesOneWriteToStartAndOneForEachStage() {
 		assertThat(count(() -> {
-			String id = this.cluster.workflows().start(Workflow.of(order()).then(order()));
-			runs.acquireUninterruptibly(2);
-			assertThat(this.cluster.workflows().await(id, Duration.ofSeconds(30))).isPresent();
-		}).commits()).isEqualTo(3);
+			this.cluster.workflows().start(Workflow.of(order()).then(order()));
+			awaitRuns(2);
+		})).isEqualTo(new Count(3, 3));
 	}
 
-	/** The application's own commit is not a row of the log. */
+	/**
+	 * The other three trips insert the outbox's row, commit it and read it. That commit
+	 * is not a row of the log, and the row's deletion is shared with later tasks.
+	 */
 	@Test
-	void taskInATransactionTakesOneCommitEachToRelayStartAndFinishIt() {
+	void taskInATransactionTakesOneWriteEachToRelayStartAndFinishIt() {
 		assertThat(count(() -> {
 			this.transactions.executeWithoutResult((status) -> this.cluster.tasks().enqueue(order()));
-			awaitRun();
-		}).commits()).isEqualTo(3);
+			awaitRuns(1);
+		})).isEqualTo(new Count(6, 3));
+	}
+
+	/** The other four trips insert the outbox's row, commit it, read it and delete it. */
+	@Test
+	void eventInATransactionTakesOneWriteToRelayIt() {
+		assertThat(count(() -> {
+			this.transactions.executeWithoutResult((status) -> this.cluster.events().publish(new Placed(1)));
+			awaitQuickly(() -> admin.queryForList("SELECT id FROM submarine_outbox").isEmpty());
+		})).isEqualTo(new Count(5, 1));
 	}
 
 	@Test
-	void eventInATransactionTakesOneCommitToRelayIt() {
-		Semaphore received = new Semaphore(0);
-		try (var _ = this.cluster.events().subscribe(Placed.class, (event) -> received.release())) {
-			assertThat(count(() -> {
-				this.transactions.executeWithoutResult((status) -> this.cluster.events().publish(new Placed(1)));
-				received.acquireUninterruptibly();
-			}).commits()).isOne();
-		}
-	}
-
-	@Test
-	void runOfAJobTakesOneCommitToStartAndOneToFinish() {
+	void runOfAJobTakesOneWriteToStartAndOneToFinish() {
 		ClusterScheduler scheduler = measured.getBean(ClusterScheduler.class);
-		BlockingQueue<Long> indexes = new LinkedBlockingQueue<>();
-		scheduler.schedule("job", JobSchedule.fixedDelay(Duration.ofMillis(1)), () -> indexes.add(lastIndex()));
-		await().atMost(Duration.ofSeconds(30)).until(() -> indexes.size() > 20);
+		BlockingQueue<Count> totals = new LinkedBlockingQueue<>();
+
+		scheduler.schedule("job", JobSchedule.fixedDelay(Duration.ofMillis(1)), () -> totals.add(total()));
+		awaitQuickly(() -> totals.size() > CALLS);
 		scheduler.remove("job");
-		assertThat(indexes.stream().gather(Gatherers.windowSliding(2)).map((two) -> two.get(1) - two.get(0)).sorted())
-			.first()
-			.isEqualTo(2L);
+
+		assertThat(lowestStep(List.copyOf(totals))).isEqualTo(new Count(2, 2));
 	}
 
 	private static Task order() {
 		return Task.of("order", new Placed(1));
 	}
 
-	private void awaitRun() {
-		runs.acquireUninterruptibly();
-		await().pollInterval(Duration.ofMillis(5)).until(() -> this.cluster.tasks().list("order").isEmpty());
+	/** Listing the tasks would relay the outbox, which costs a write. */
+	private static void awaitRuns(int number) {
+		awaitQuickly(() -> runs.size() == number && runs.stream().noneMatch(DatabaseRoundTripsTests::isHeld));
+		runs.clear();
+	}
+
+	private static boolean isHeld(String key) {
+		return other.metadata().commit(Transaction.when(key).isPresent().thenGet(key).otherwiseGet(key)).succeeded();
+	}
+
+	private static void awaitQuickly(Callable<Boolean> condition) {
+		await().atMost(Duration.ofSeconds(30)).pollInterval(Duration.ofMillis(5)).until(condition);
 	}
 
 	private static Count count(Runnable call) {
-		List<Count> counts = new ArrayList<>();
-		for (int i = 0; i < 20; i++) {
-			long rows = lastIndex();
-			long trips = proxy.roundTrips();
+		List<Count> totals = new ArrayList<>(List.of(total()));
+		for (int i = 0; i < CALLS; i++) {
 			call.run();
-			counts.add(new Count(proxy.roundTrips() - trips, lastIndex() - rows));
+			totals.add(total());
 		}
-		return counts.stream()
+		return lowestStep(totals);
+	}
+
+	private static Count lowestStep(List<Count> totals) {
+		return totals.stream()
+			.gather(Gatherers.windowSliding(2))
+			.map((two) -> two.getLast().minus(two.getFirst()))
 			.min(Comparator.comparingLong(Count::commits).thenComparingLong(Count::trips))
 			.orElseThrow();
 	}
 
-	private static long lastIndex() {
-		return admin.queryForObject("SELECT MAX(idx) FROM submarine_log", Long.class);
+	private static Count total() {
+		return new Count(proxy.roundTrips(), admin.queryForObject("SELECT MAX(idx) FROM submarine_log", Long.class));
 	}
 
 	record Count(long trips, long commits) {
+
+		Count minus(Count earlier) {
+			return new Count(this.trips - earlier.trips, this.commits - earlier.commits);
+		}
 	}
 
 	@ClusterEventType("placed")
@@ -260,8 +287,8 @@ class DatabaseRoundTripsTests {
 	static class Handler {
 
 		@TaskHandler("order")
-		void handle(Placed order) {
-			runs.release();
+		void handle(Placed order, TaskContext run) {
+			runs.add(run.lock().key());
 		}
 
 	}

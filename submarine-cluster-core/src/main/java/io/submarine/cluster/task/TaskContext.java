@@ -46,7 +46,8 @@ public interface TaskContext {
 
 	/**
 	 * Returns the lock of the run, with which you can fence writes. The library releases
-	 * the lock when the run ends, so closing it has no effect.
+	 * the lock when the run ends, so closing it has no effect. Lists and watches do not
+	 * include the entry of its key.
 	 * @return the lock
 	 */
 	ClusterLock lock();

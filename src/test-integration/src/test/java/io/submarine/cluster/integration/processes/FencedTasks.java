@@ -1,6 +1,7 @@
 package io.submarine.cluster.integration.processes;
 
 import java.util.Comparator;
+import java.util.List;
 import java.util.Set;
 import java.util.UUID;
 import java.util.concurrent.Callable;
@@ -79,14 +80,13 @@ public class FencedTasks {
 	public void enqueue() {
 		String group = "group-" + ThreadLocalRandom.current().nextInt(3);
 		try {
-			for (int i = 0; i < 2; i++) {
-				UUID id = UUID.randomUUID();
+			for (UUID id : List.of(UUID.randomUUID(), UUID.randomUUID())) {
 				this.cluster.tasks().enqueue(Task.of("fenced", group).id(id.toString()).group(group));
 				System.out.println(PREFIX + id + " acknowledged.");
 			}
 		}
 		catch (ClusterException ex) {
-			System.out.println("Failed to enqueue a task: " + ex);
+			System.out.println("A task was not acknowledged: " + ex);
 		}
 	}
 
