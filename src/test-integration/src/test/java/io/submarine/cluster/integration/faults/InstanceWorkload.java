@@ -54,7 +54,7 @@ final class InstanceWorkload {
 	 * Three instances saturate a small machine. With the same load on each of ten, tasks
 	 * would be enqueued faster than they run, and a round would take many minutes.
 	 */
-	private static final Duration PAUSE_PER_EXTRA_INSTANCE = Duration.ofMillis(150);
+	private static final Duration PAUSE_PER_EXTRA_INSTANCE = Duration.ofMillis(350);
 
 	private final PurchaseWorkload purchases;
 
