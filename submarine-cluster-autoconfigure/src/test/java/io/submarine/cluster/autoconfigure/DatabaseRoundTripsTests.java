@@ -30,6 +30,7 @@ import io.submarine.cluster.task.TaskHandler;
 import io.submarine.cluster.task.Workflow;
 import io.submarine.cluster.testing.PostgresServer;
 import io.submarine.cluster.testing.TcpProxy;
+import org.awaitility.core.ConditionFactory;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
@@ -135,28 +136,28 @@ class DatabaseRoundTripsTests {
 
 	@Test
 	void putTakesOneTripAndOneCommit() {
-		assertThat(count(() -> this.entries.put("put", "value"))).isEqualTo(new Count(1, 1));
+		assertCount(new Count(1, 1), () -> this.entries.put("put", "value"));
 	}
 
 	@Test
 	void getTakesOneTrip() {
-		assertThat(count(() -> this.entries.get("get", String.class))).isEqualTo(new Count(1, 0));
+		assertCount(new Count(1, 0), () -> this.entries.get("get", String.class));
 	}
 
 	@Test
 	void updateTakesOneTripAndOneCommit() {
-		assertThat(count(() -> this.entries.update("update", Integer.class, (old) -> (old != null) ? old + 1 : 0)))
-			.isEqualTo(new Count(1, 1));
+		assertCount(new Count(1, 1),
+				() -> this.entries.update("update", Integer.class, (old) -> (old != null) ? old + 1 : 0));
 	}
 
 	@Test
 	void eventTakesOneTripAndOneCommit() {
-		assertThat(count(() -> this.cluster.events().publish(new Placed(1)))).isEqualTo(new Count(1, 1));
+		assertCount(new Count(1, 1), () -> this.cluster.events().publish(new Placed(1)));
 	}
 
 	@Test
 	void freeLockTakesOneWriteToAcquireAndOneToRelease() {
-		assertThat(count(() -> this.cluster.locks().acquire("free").close())).isEqualTo(new Count(2, 2));
+		assertCount(new Count(2, 2), () -> this.cluster.locks().acquire("free").close());
 	}
 
 	@Test
@@ -166,9 +167,9 @@ class DatabaseRoundTripsTests {
 					() -> BucketConfiguration.builder()
 						.addLimit((limit) -> limit.capacity(1000).refillIntervally(1000, Duration.ofHours(1)))
 						.build());
-		assertThat(count(() -> assertThat(bucket.tryConsume(1)).isTrue())).isEqualTo(new Count(1, 1));
+		assertCount(new Count(1, 1), () -> assertThat(bucket.tryConsume(1)).isTrue());
 		bucket.tryConsumeAsMuchAsPossible();
-		assertThat(count(() -> assertThat(bucket.tryConsume(1)).isFalse())).isEqualTo(new Count(1, 0));
+		assertCount(new Count(1, 0), () -> assertThat(bucket.tryConsume(1)).isFalse());
 	}
 
 	@Test
@@ -177,28 +178,28 @@ class DatabaseRoundTripsTests {
 		Session created = sessions.createSession();
 		sessions.save(created);
 		AtomicLong visits = new AtomicLong();
-		assertThat(count(() -> sessions.save(sessions.findById(created.getId())))).isEqualTo(new Count(1, 0));
-		assertThat(count(() -> {
+		assertCount(new Count(1, 0), () -> sessions.save(sessions.findById(created.getId())));
+		assertCount(new Count(2, 1), () -> {
 			Session session = sessions.findById(created.getId());
 			session.setAttribute("visits", visits.incrementAndGet());
 			sessions.save(session);
-		})).isEqualTo(new Count(2, 1));
+		});
 	}
 
 	@Test
 	void taskTakesOneWriteToStartAndOneToFinish() {
-		assertThat(count(() -> {
+		assertCount(new Count(2, 2), () -> {
 			this.cluster.tasks().enqueue(order());
 			awaitRuns(1);
-		})).isEqualTo(new Count(2, 2));
+		});
 	}
 
 	@Test
 	void workflowTakesOneWriteToStartAndOneForEachStage() {
-		assertThat(count(() -> {
+		assertCount(new Count(3, 3), () -> {
 			this.cluster.workflows().start(Workflow.of(order()).then(order()));
 			awaitRuns(2);
-		})).isEqualTo(new Count(3, 3));
+		});
 	}
 
 	/**
@@ -206,20 +207,20 @@ class DatabaseRoundTripsTests {
 	 * is not a row of the log, and the row's deletion is shared with later tasks.
 	 */
 	@Test
-	void taskInATransactionTakesOneWriteEachToRelayStartAndFinishIt() {
-		assertThat(count(() -> {
+	void taskInATransactionTakesOneWriteToStartAndOneToFinish() {
+		assertCount(new Count(5, 2), () -> {
 			this.transactions.executeWithoutResult((status) -> this.cluster.tasks().enqueue(order()));
 			awaitRuns(1);
-		})).isEqualTo(new Count(6, 3));
+		});
 	}
 
 	/** The other four trips insert the outbox's row, commit it, read it and delete it. */
 	@Test
 	void eventInATransactionTakesOneWriteToRelayIt() {
-		assertThat(count(() -> {
+		assertCount(new Count(5, 1), () -> {
 			this.transactions.executeWithoutResult((status) -> this.cluster.events().publish(new Placed(1)));
-			awaitQuickly(() -> admin.queryForList("SELECT id FROM submarine_outbox").isEmpty());
-		})).isEqualTo(new Count(5, 1));
+			awaitQuickly().until(() -> admin.queryForList("SELECT id FROM submarine_outbox").isEmpty());
+		});
 	}
 
 	@Test
@@ -228,10 +229,12 @@ class DatabaseRoundTripsTests {
 		BlockingQueue<Count> totals = new LinkedBlockingQueue<>();
 
 		scheduler.schedule("job", JobSchedule.fixedDelay(Duration.ofMillis(1)), () -> totals.add(total()));
-		awaitQuickly(() -> totals.size() > CALLS);
-		scheduler.remove("job");
-
-		assertThat(lowestStep(List.copyOf(totals))).isEqualTo(new Count(2, 2));
+		try {
+			assertLowestStep(new Count(2, 2), () -> List.copyOf(totals));
+		}
+		finally {
+			scheduler.remove("job");
+		}
 	}
 
 	private static Task order() {
@@ -240,7 +243,7 @@ class DatabaseRoundTripsTests {
 
 	/** Listing the tasks would relay the outbox, which costs a write. */
 	private static void awaitRuns(int number) {
-		awaitQuickly(() -> runs.size() == number && runs.stream().noneMatch(DatabaseRoundTripsTests::isHeld));
+		awaitQuickly().until(() -> runs.size() == number && runs.stream().noneMatch(DatabaseRoundTripsTests::isHeld));
 		runs.clear();
 	}
 
@@ -248,25 +251,30 @@ class DatabaseRoundTripsTests {
 		return other.metadata().commit(Transaction.when(key).isPresent().thenGet(key).otherwiseGet(key)).succeeded();
 	}
 
-	private static void awaitQuickly(Callable<Boolean> condition) {
-		await().atMost(Duration.ofSeconds(30)).pollInterval(Duration.ofMillis(5)).until(condition);
+	private static ConditionFactory awaitQuickly() {
+		return await().atMost(Duration.ofSeconds(60)).pollInSameThread().pollInterval(Duration.ofMillis(2));
 	}
 
-	private static Count count(Runnable call) {
+	private static void assertCount(Count expected, Runnable call) {
 		List<Count> totals = new ArrayList<>(List.of(total()));
-		for (int i = 0; i < CALLS; i++) {
+		assertLowestStep(expected, () -> {
 			call.run();
 			totals.add(total());
-		}
-		return lowestStep(totals);
+			return totals;
+		});
 	}
 
-	private static Count lowestStep(List<Count> totals) {
-		return totals.stream()
-			.gather(Gatherers.windowSliding(2))
-			.map((two) -> two.getLast().minus(two.getFirst()))
-			.min(Comparator.comparingLong(Count::commits).thenComparingLong(Count::trips))
-			.orElseThrow();
+	/** A slow machine needs more calls until one of them meets no periodic statement. */
+	private static void assertLowestStep(Count expected, Callable<List<Count>> totals) {
+		awaitQuickly().untilAsserted(() -> {
+			List<Count> steps = totals.call()
+				.stream()
+				.gather(Gatherers.windowSliding(2))
+				.map((two) -> two.getLast().minus(two.getFirst()))
+				.sorted(Comparator.comparingLong(Count::commits).thenComparingLong(Count::trips))
+				.toList();
+			assertThat(steps).hasSizeGreaterThanOrEqualTo(CALLS).first().isEqualTo(expected);
+		});
 	}
 
 	private static Count total() {

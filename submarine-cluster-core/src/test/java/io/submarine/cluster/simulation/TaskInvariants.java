@@ -199,8 +199,7 @@ final class TaskInvariants {
 	}
 
 	private static Set<Long> tokens(Command command, Kind kind) {
-		return command.getWork()
-			.getResultsList()
+		return (command.hasClaim() ? command.getClaim() : command.getWork()).getResultsList()
 			.stream()
 			.filter((result) -> result.getKind() == kind)
 			.map(TaskResult::getToken)

@@ -8,7 +8,6 @@ import java.util.stream.IntStream;
 import io.submarine.cluster.internal.protocol.StoredTask;
 import io.submarine.cluster.internal.protocol.TaskEdit;
 import io.submarine.cluster.internal.protocol.TaskEdit.Action;
-import io.submarine.cluster.internal.protocol.TaskKeys;
 import io.submarine.cluster.internal.protocol.TaskPolicy;
 import io.submarine.cluster.internal.protocol.TaskRun.Outcome;
 import io.submarine.cluster.internal.protocol.TaskView;
@@ -56,18 +55,6 @@ class TaskScenarioTests {
 		assertThat(run(3).attempt()).isEqualTo(4);
 		run(3).end(null);
 		awaitNoTasks();
-	}
-
-	@Test
-	void workerStartsATaskThatItsInstanceHasStoredWithoutWaitingForTheSignal() {
-		Instance own = start();
-		this.sim.advance(10_000);
-		enqueue("a", "");
-		run(0);
-		enqueue("b", "");
-		own.engine.stored(TaskKeys.of(TYPE, "b"));
-		this.sim.advance(TaskKeys.SIGNAL_MILLIS / 2);
-		assertThat(this.sim.starts).hasSize(2);
 	}
 
 	@Test

@@ -6,13 +6,14 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
-import java.util.function.Consumer;
+import java.util.function.BiFunction;
 
 import io.submarine.cluster.NotAppliedException;
 import io.submarine.cluster.NotAppliedException.Reason;
 import io.submarine.cluster.internal.client.ClusterClient;
+import io.submarine.cluster.internal.protocol.Command;
+import io.submarine.cluster.internal.protocol.Reply;
 import io.submarine.cluster.internal.protocol.TaskEdit;
-import io.submarine.cluster.internal.protocol.TaskKey;
 import io.submarine.cluster.internal.support.RateLimitedLog;
 import io.submarine.cluster.internal.support.concurrent.Callbacks;
 import io.submarine.cluster.internal.support.concurrent.Loggers;
@@ -227,9 +228,10 @@ public final class Outbox {
 	 *
 	 * @param client the cluster's client
 	 * @param timeout the operation timeout
-	 * @param stored receives the handler of tasks that have just been relayed
+	 * @param writer sends a command, and takes its name in error messages
 	 */
-	record Context(ClusterClient client, Duration timeout, Consumer<TaskKey> stored) {
+	record Context(ClusterClient client, Duration timeout,
+			BiFunction<String, Command, CompletableFuture<Reply>> writer) {
 
 		long nanoTime() {
 			return this.client.scheduler().clock().nanoTime();

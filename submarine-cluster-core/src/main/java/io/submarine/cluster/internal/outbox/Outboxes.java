@@ -6,14 +6,15 @@ import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CopyOnWriteArrayList;
-import java.util.function.Consumer;
+import java.util.function.BiFunction;
 import java.util.stream.Stream;
 
 import org.jspecify.annotations.Nullable;
 
 import io.submarine.cluster.internal.client.ClusterClient;
+import io.submarine.cluster.internal.protocol.Command;
+import io.submarine.cluster.internal.protocol.Reply;
 import io.submarine.cluster.internal.protocol.TaskEdit;
-import io.submarine.cluster.internal.protocol.TaskKey;
 import io.submarine.cluster.internal.support.caller.CurrentTransaction;
 import io.submarine.cluster.internal.support.caller.Frame;
 import io.submarine.cluster.internal.support.concurrent.Callbacks;
@@ -33,11 +34,11 @@ public final class Outboxes {
 	/** The former manager of a scoped bean may have lost its database. */
 	private final Map<String, Outbox> newestByName = new ConcurrentHashMap<>();
 
-	private volatile Consumer<TaskKey> worker = (handler) -> {
-	};
+	private volatile BiFunction<String, Command, CompletableFuture<Reply>> writer;
 
 	public Outboxes(ClusterClient client, Duration timeout) {
-		this.context = new Outbox.Context(client, timeout, (handler) -> this.worker.accept(handler));
+		this.writer = (what, command) -> client.write(what, command, timeout);
+		this.context = new Outbox.Context(client, timeout, (what, command) -> this.writer.apply(what, command));
 	}
 
 	/**
@@ -63,9 +64,9 @@ public final class Outboxes {
 		return new EventsInMemory(this.context);
 	}
 
-	/** Sets the receiver of the handlers whose tasks this instance has just relayed. */
-	public void onTasksStored(Consumer<TaskKey> receiver) {
-		this.worker = receiver;
+	/** Lets the commands of the relays pass the worker, which can start their tasks. */
+	public void writeWith(BiFunction<String, Command, CompletableFuture<Reply>> writer) {
+		this.writer = writer;
 	}
 
 	/**

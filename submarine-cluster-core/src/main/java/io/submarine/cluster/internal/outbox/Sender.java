@@ -33,8 +33,6 @@ import io.submarine.cluster.internal.protocol.RelayResult;
 import io.submarine.cluster.internal.protocol.RelayedRow;
 import io.submarine.cluster.internal.protocol.Reply;
 import io.submarine.cluster.internal.protocol.RequestLimits;
-import io.submarine.cluster.internal.protocol.TaskEdit;
-import io.submarine.cluster.internal.protocol.TaskKey;
 import io.submarine.cluster.internal.protocol.TaskKeys;
 import io.submarine.cluster.internal.support.concurrent.Loggers;
 
@@ -179,7 +177,7 @@ final class Sender {
 			.setReservedKeys(true)
 			.setRelay(relay.setOutbox(this.outbox).addAllDeleted(this.deleted))
 			.build();
-		CompletableFuture<Reply> reply = this.context.client().write(WHAT, command, this.context.timeout());
+		CompletableFuture<Reply> reply = this.context.writer().apply(WHAT, command);
 		deleteIfDue();
 		RelayResult result = ReplyReader.ofWrite(WHAT, reply, Reply::getRelay).await();
 		this.deleted.subList(0, relay.getDeletedCount()).clear();
@@ -197,7 +195,6 @@ final class Sender {
 		Set<Long> waiting = Set.copyOf(reply.getWaitingList());
 		Map<Long, Failure> invalid = new HashMap<>();
 		reply.getInvalidList().forEach((row) -> invalid.put(row.getId(), row.getFailure()));
-		Set<TaskKey> handlers = new HashSet<>();
 		for (RelayedRow sent : command.getRowsList()) {
 			Row row = Objects.requireNonNull(included.get(sent.getId()));
 			if (waiting.contains(row.id())) {
@@ -209,16 +206,11 @@ final class Sender {
 			// Until its deletion, the passes of other instances send a row of a group
 			// too.
 			scheduleDeletion(row.id(), (this.keys.groupOf(row) != 0) ? 0 : DELETE_NANOS);
-			TaskEdit edit = sent.getOperation().getTaskEdit();
 			Failure failure = invalid.get(row.id());
 			if (failure != null) {
 				logInvalid(sent.getOperation(), failure);
 			}
-			else if (reply.getSettled() > 0) {
-				TaskKeys.awakenedBy(edit).forEach(handlers::add);
-			}
 		}
-		handlers.forEach(this.context.stored());
 		reply.getLeftBehindList().forEach((id) -> scheduleDeletion(id, DELETE_NANOS));
 	}
 

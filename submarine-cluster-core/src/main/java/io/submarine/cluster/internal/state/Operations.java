@@ -51,6 +51,9 @@ final class Operations {
 			}
 			case OPERATION_NOT_SET -> throw RejectedException.unsupported("command");
 		}
+		if (command.hasClaim() && draft.tasks.isFair()) {
+			reply.setClaim(TaskWork.apply(draft, command.getClaim()));
+		}
 		TransientOperations.enforceQuotas(draft);
 		return reply;
 	}
@@ -58,11 +61,8 @@ final class Operations {
 	private static void edit(Draft draft, Command command, Reply.Builder reply) {
 		List<TaskEditResult.Outcome> outcomes = TaskEdits.apply(draft, command.getTaskEdit());
 		if (draft.tasks.isFair()) {
-			TaskEditResult.Builder result = TaskEditResult.newBuilder().addAllOutcomes(outcomes);
-			if (command.hasClaim()) {
-				result.setClaim(TaskWork.apply(draft, command.getClaim()));
-			}
-			reply.setTaskEdit(result.setNearlyFull(TaskQuota.isNearlyFull(draft)));
+			reply.setTaskEdit(
+					TaskEditResult.newBuilder().addAllOutcomes(outcomes).setNearlyFull(TaskQuota.isNearlyFull(draft)));
 		}
 	}
 

@@ -1,6 +1,7 @@
 package io.submarine.cluster.internal.task;
 
 import java.time.Duration;
+import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
@@ -11,6 +12,10 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 import io.submarine.cluster.internal.client.ClusterClient;
+import io.submarine.cluster.internal.protocol.Command;
+import io.submarine.cluster.internal.protocol.Operation;
+import io.submarine.cluster.internal.protocol.RelayedRow;
+import io.submarine.cluster.internal.protocol.Reply;
 import io.submarine.cluster.internal.protocol.TaskEdit;
 import io.submarine.cluster.internal.protocol.TaskKey;
 import io.submarine.cluster.internal.protocol.TaskKeys;
@@ -25,8 +30,8 @@ import io.submarine.cluster.internal.support.concurrent.Scheduler;
  */
 public final class TaskEngine {
 
-	/** A larger edit could make the worker's command too large. */
-	private static final int MAX_CLAIMING_EDIT_BYTES = 64 << 10;
+	/** A larger command could become too large with the worker's results. */
+	private static final int MAX_CLAIMING_COMMAND_BYTES = 64 << 10;
 
 	final TaskCalls calls;
 
@@ -102,21 +107,36 @@ public final class TaskEngine {
 	}
 
 	/**
-	 * Starts a task that this instance has stored, if it has a handler and a free slot.
+	 * Sends the edit of a task or the rows of an outbox. If the worker can start one of
+	 * their tasks, the command also claims it, for which the caller waits briefly.
 	 */
-	public void stored(TaskKey task) {
-		this.loop.execute(() -> this.worker.stored(task));
+	public CompletableFuture<Reply> write(String what, Command command) {
+		List<TaskEdit> edits = command.hasTaskEdit() ? List.of(command.getTaskEdit())
+				: command.getRelay()
+					.getRowsList()
+					.stream()
+					.map(RelayedRow::getOperation)
+					.filter(Operation::hasTaskEdit)
+					.map(Operation::getTaskEdit)
+					.toList();
+		Enqueue enqueue = (command.getSerializedSize() <= MAX_CLAIMING_COMMAND_BYTES) ? offer(edits) : null;
+		CompletableFuture<Reply> sent = (enqueue != null) ? enqueue.send(this.calls, what, command)
+				: this.calls.client().write(what, command, this.calls.timeout());
+		var _ = sent.thenAccept((reply) -> {
+			boolean applied = reply.hasTaskEdit() || reply.getRelay().getSettled() > 0;
+			if (applied && !reply.hasClaim() && !edits.isEmpty()) {
+				this.loop.execute(
+						() -> edits.stream().flatMap(TaskKeys::awakenedBy).distinct().forEach(this.worker::stored));
+			}
+		});
+		return sent;
 	}
 
-	/**
-	 * Tells the worker that an edit is about to be sent.
-	 * @return the call, or {@code null} if the edit stores no task that can start here
-	 */
-	@Nullable Enqueue offer(TaskEdit edit) {
-		if (!TaskKeys.stores(edit) || edit.getSerializedSize() > MAX_CLAIMING_EDIT_BYTES) {
-			return null;
-		}
-		Optional<Enqueue> enqueue = TaskKeys.awakenedBy(edit)
+	/** Returns {@code null} if the edits store no task that has a handler here. */
+	private @Nullable Enqueue offer(List<TaskEdit> edits) {
+		Optional<Enqueue> enqueue = edits.stream()
+			.filter(TaskKeys::stores)
+			.flatMap(TaskKeys::awakenedBy)
 			.filter(this.handlers::contains)
 			.findFirst()
 			.map(Enqueue::new);

@@ -4,7 +4,6 @@ import java.time.Duration;
 import java.util.HashSet;
 import java.util.Objects;
 import java.util.Set;
-import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
@@ -61,7 +60,7 @@ final class TaskWriter {
 		this.calls = engine.calls;
 		this.observed = observed;
 		this.outboxes = outboxes;
-		outboxes.onTasksStored(engine::stored);
+		outboxes.writeWith(engine::write);
 	}
 
 	/**
@@ -200,21 +199,13 @@ final class TaskWriter {
 		String what = "The change of " + TaskKeys.describe(edit);
 		Command command = Command.newBuilder().setTaskEdit(edit).build();
 		TaskEditResult result = ReplyReader
-			.ofWrite(what, this.observed.writeWith(command, (complete) -> write(what, complete)), Reply::getTaskEdit)
+			.ofWrite(what, this.observed.writeWith(command, (complete) -> this.engine.write(what, complete)),
+					Reply::getTaskEdit)
 			.await();
-		if (!result.hasClaim()) {
-			TaskKeys.awakenedBy(edit).forEach(this.engine::stored);
-		}
 		if (result.getNearlyFull() && TaskKeys.stores(edit)) {
 			warnOfQuota();
 		}
 		return result;
-	}
-
-	private CompletableFuture<Reply> write(String what, Command command) {
-		Enqueue enqueue = this.engine.offer(command.getTaskEdit());
-		return (enqueue != null) ? enqueue.send(this.calls, what, command)
-				: this.calls.client().write(what, command, this.calls.timeout());
 	}
 
 	/** Waits until the cluster has applied the committed rows of a task and its group. */

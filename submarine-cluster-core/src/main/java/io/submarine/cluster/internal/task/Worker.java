@@ -328,7 +328,7 @@ final class Worker {
 		}
 		request(enqueue.reply, (reply) -> {
 			this.carriers.ended(true);
-			then.accept(reply.getTaskEdit().getClaim());
+			then.accept(reply.getClaim());
 		}, () -> {
 			// A full quota, which refuses the edit, must not slow down the worker.
 			this.carriers.ended(false);

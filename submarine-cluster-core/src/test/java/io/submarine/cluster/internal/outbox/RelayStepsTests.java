@@ -106,7 +106,6 @@ class RelayStepsTests {
 		assertThat(this.world.table.rows).isEmpty();
 		assertThat(List.of(this.world.table.queries, this.world.commands.size(), this.world.table.deletions))
 			.containsOnly(1);
-		assertThat(this.world.wokenHandlers).contains(TaskKeys.of("mail", ""));
 	}
 
 	@Test

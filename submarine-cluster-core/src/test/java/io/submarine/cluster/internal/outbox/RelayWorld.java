@@ -31,7 +31,6 @@ import io.submarine.cluster.internal.protocol.RelayedRow;
 import io.submarine.cluster.internal.protocol.Reply;
 import io.submarine.cluster.internal.protocol.TaskEdit;
 import io.submarine.cluster.internal.protocol.TaskEdit.Action;
-import io.submarine.cluster.internal.protocol.TaskKey;
 import io.submarine.cluster.internal.protocol.TaskKeys;
 import io.submarine.cluster.internal.protocol.TaskQuery;
 import io.submarine.cluster.internal.protocol.TaskSelection;
@@ -42,7 +41,6 @@ import io.submarine.cluster.internal.state.DefaultLimits;
 import io.submarine.cluster.internal.support.concurrent.SimulatedScheduler;
 
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.mockito.ArgumentMatchers.any;
 import static org.mockito.BDDMockito.given;
 import static org.mockito.Mockito.mock;
 import static org.mockito.Mockito.withSettings;
@@ -63,8 +61,6 @@ final class RelayWorld {
 	final RowKeys keys = new RowKeys(NAME);
 
 	final List<Relay> commands = new ArrayList<>();
-
-	final List<TaskKey> wokenHandlers = new ArrayList<>();
 
 	final Set<Long> committed = new HashSet<>();
 
@@ -100,8 +96,8 @@ final class RelayWorld {
 		this.time = new SimulatedScheduler(seed);
 		ClusterClient client = mock(ClusterClient.class, withSettings().stubOnly());
 		given(client.scheduler()).willReturn(this.time);
-		given(client.write(any(), any(), any())).willAnswer((call) -> this.network.apply(call.getArgument(1)));
-		this.context = new Outbox.Context(client, Duration.ofSeconds(5), this.wokenHandlers::add);
+		this.context = new Outbox.Context(client, Duration.ofSeconds(5),
+				(what, command) -> this.network.apply(command));
 		this.state = ClusterState.empty("test", DefaultLimits.limits().toBuilder().setTasksBytes(taskBytes).build());
 		this.confirmedState = this.state;
 		direct(Command.newBuilder().setConfigure(Configure.newBuilder().setFormatLevel(FormatLevel.NEWEST)));
