@@ -77,7 +77,7 @@ class TaskClaimingEnqueueTests extends TaskScenario {
 	@Test
 	void taskThatIsTooLargeToCarryAClaimStartsWithoutWaitingForTheSignal() {
 		this.sim.advance(10_000);
-		// The cluster suppresses a signal that closely follows another one.
+		// The cluster suppresses a signal directly after an earlier signal.
 		this.tasks.enqueue(task("a"));
 		run(0);
 		relay(0, "b", 66_000);
