@@ -273,8 +273,9 @@ final class FaultInjector {
 
 	private Instance start() throws IOException {
 		long extraMillis = 4 * this.load.extraPause().toMillis();
-		Instance instance = this.deployment.start(this.database.applicationUrl(), List.of("job=true",
-				"fenced-tasks=true", "extra-millis=" + extraMillis, "purchases=true", "submarine.cluster.heartbeat-timeout=" + LEASE));
+		Instance instance = this.deployment.start(this.database.applicationUrl(),
+				List.of("job=true", "fenced-tasks=true", "extra-millis=" + extraMillis, "purchases=true",
+						"submarine.cluster.heartbeat-timeout=" + LEASE));
 		instance.database().set(DISTANCE);
 		log("Starting " + instance);
 		this.instances.add(instance);
