@@ -49,6 +49,12 @@
 			<artifactId>spring-boot-session</artifactId>
 			<scope>test</scope>
 		</dependency>
+		<!-- For the linkage test of the notifications and warnings of PostgreSQL's driver. -->
+		<dependency>
+			<groupId>org.postgresql</groupId>
+			<artifactId>postgresql</artifactId>
+			<scope>test</scope>
+		</dependency>
 		<!-- For the linkage test of the support for Spring Session JDBC. -->
 		<dependency>
 			<groupId>org.springframework.session</groupId>
