@@ -11,10 +11,10 @@ import io.submarine.cluster.NotAppliedException;
  * the job with {@link ClusterJobs}.
  * <p>
  * A {@code Runnable} cannot be shared, so call {@link #schedule} on every instance that
- * should be able to run the job. The instance that has registered the job last sets the
- * schedule. <b>{@link #reschedule} and {@link #remove} apply to all instances</b>, until
- * the job is rescheduled or an instance registers it anew, for example at its startup. A
- * schedule that must outlive restarts is a recurring
+ * should be able to run the job. The job follows the schedule that most instances have,
+ * or the oldest in a tie. <b>{@link #reschedule} and {@link #remove} apply to all
+ * instances</b>, until the job is rescheduled or an instance registers it anew, for
+ * example at its startup. A schedule that must outlive restarts is a recurring
  * {@link io.submarine.cluster.task.Task}.
  * <p>
  * Implementations are thread-safe. The methods do not wait for the cluster, unless stated

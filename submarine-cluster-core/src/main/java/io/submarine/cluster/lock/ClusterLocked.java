@@ -36,17 +36,18 @@ import java.lang.annotation.Target;
  * <p>
  * <b>Losing the lock.</b> While the lock is {@linkplain ClusterLock in doubt}, a commit
  * waits for up to two minutes for the cluster to confirm the lock. So does the end of a
- * call without a transaction. If that time runs out or the thread is interrupted, the
- * lock is lost. After a loss, the method keeps running, but every transaction on its
- * thread is rolled back with a {@link io.submarine.cluster.NotAppliedException} instead
- * of committing. The transaction manager must be a bean. In a reactive method, the check
- * covers the reactive transactions of {@code @Transactional} methods, but not a
- * {@code TransactionalOperator} alone. It does not cover a blocking transaction after the
- * work has moved to another thread. Because a process can pause after any check, use
- * {@link ClusterLock#current()} to fence any write that could cause harm if it were
- * delayed. Deferred database constraints, the audit records of Hibernate Envers and the
- * flush of a JTA transaction follow the check. Any other JPA flush precedes the check,
- * and its exception is not wrapped in a {@code TransactionSystemException}.
+ * call without a transaction. A JDBC commit behind PgBouncer waits for up to ten seconds.
+ * If that time runs out or the thread is interrupted, the lock is lost. After a loss, the
+ * method keeps running, but every transaction on its thread is rolled back with a
+ * {@link io.submarine.cluster.NotAppliedException} instead of committing. The transaction
+ * manager must be a bean. In a reactive method, the check covers the reactive
+ * transactions of {@code @Transactional} methods, but not a {@code TransactionalOperator}
+ * alone. It does not cover a blocking transaction after the work has moved to another
+ * thread. Because a process can pause after any check, use {@link ClusterLock#current()}
+ * to fence any write that could cause harm if it were delayed. Deferred database
+ * constraints, the audit records of Hibernate Envers and the flush of a JTA transaction
+ * follow the check. Any other JPA flush precedes the check, and its exception is not
+ * wrapped in a {@code TransactionSystemException}.
  * <p>
  * <b>Asynchronous methods.</b> A method that returns a {@code CompletionStage} waits for
  * the lock on the caller's thread and holds the lock until the stage completes. Canceling

@@ -39,7 +39,8 @@ import org.jspecify.annotations.Nullable;
  * such an entity can overwrite an update by the previous holder. {@link #acquire} and
  * {@link #tryAcquire} log a warning in that situation, once for each calling method. With
  * Hibernate, saving such an entity fails with an optimistic locking exception if its row
- * has changed.
+ * has changed. That check compares only strings, integers, decimals, booleans, enums and
+ * UUIDs.
  * <p>
  * A lock name can be any non-empty string of up to 65,536 characters that does not
  * contain an identity hash code, such as {@code java.lang.Object@5e91993f}. Names are not

@@ -15,7 +15,9 @@ import io.submarine.cluster.ReadFailedException;
  * Inside a database transaction, {@link #enqueue}, {@link #put} and {@link #cancel} take
  * effect if and only if that transaction commits. So do the other changes if the
  * transaction has already changed the same task, or has started its workflow. Otherwise,
- * they take effect immediately. Reads do not see the changes of an open transaction.
+ * they take effect immediately. Reads do not see the changes of an open transaction. A
+ * read-only transaction sends its changes directly before its commit, so that commit
+ * needs the cluster.
  * <p>
  * A call that names an ID or a group follows all changes that transactions of this
  * application have committed for them, on any instance. It fails if these changes cannot
@@ -36,7 +38,9 @@ public interface ClusterTasks {
 
 	/**
 	 * Stores a task, unless a task with the same type and ID is waiting, running or
-	 * paused. A task that has failed finally is replaced.
+	 * paused. A task that has failed finally is replaced. If this instance has the
+	 * handler, the method rejects data that the handler's parameter type would drop, such
+	 * as a field of a subclass.
 	 * @param task the task
 	 * @return the ID of the task
 	 */

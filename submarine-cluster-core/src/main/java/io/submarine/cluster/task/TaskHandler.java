@@ -11,6 +11,8 @@ import java.lang.annotation.Target;
  * declare a parameter for the task's data, and one for the {@link TaskContext}. If it
  * returns a future or a publisher, the run lasts until that has completed, as it does for
  * a suspending function. A {@code void} method with {@code @Async} fails the startup.
+ * Each run gets a new thread. That thread is virtual if Spring's threads are, and can
+ * also be virtual if most recent runs of the type took less than 0.2 ms.
  * <p>
  * <b>The method must be idempotent</b>, because a task runs again after a failure or a
  * crash. In a {@link Workflow}, its return value is the task's result, and may have up to
@@ -60,8 +62,9 @@ public @interface TaskHandler {
 	int maxPerGroup() default 0;
 
 	/**
-	 * How many runs all instances together start in a period, including retries. The runs
-	 * are spaced evenly.
+	 * How many runs all instances together start in a period, including retries and tasks
+	 * that an instance hands back. The runs are spaced evenly, and stay about a tenth
+	 * below the rate to leave room for delays.
 	 * @return a rate such as {@code 5/1s} or {@code 100/1h}, which can contain
 	 * placeholders, or an empty string for no limit
 	 */
@@ -90,14 +93,20 @@ public @interface TaskHandler {
 	/**
 	 * How often a task is repeated after its instance has crashed or lost contact. The
 	 * limit prevents a task from crashing one instance after another. Graceful shutdowns
-	 * do not count.
+	 * do not count. The last attempt runs alone, so that the task that causes the crashes
+	 * does not make other tasks fail. For that purpose, the instance starts no other
+	 * tasks for up to 30 seconds before and after that attempt starts. An instance claims
+	 * very short tasks in advance, so a crash can also count for a task that had not
+	 * started.
 	 * @return the number of crashes in a row that a task survives
 	 */
 	int maxCrashes() default 2;
 
 	/**
 	 * The time after which a run fails, its lock is revoked, and its thread is
-	 * interrupted.
+	 * interrupted. A run that ignores the interrupt for five seconds can overlap its
+	 * retry. While such a run is in a database call or a transaction, it still counts
+	 * toward {@link #concurrency()}, so that its retries cannot take all connections.
 	 * @return a duration such as {@code 6h}, which can contain placeholders, or an empty
 	 * string for no timeout
 	 */
