@@ -5,7 +5,6 @@ import java.util.concurrent.CompletableFuture;
 
 import io.submarine.cluster.internal.client.retry.RetryQueue;
 import io.submarine.cluster.internal.protocol.Command;
-import io.submarine.cluster.internal.protocol.Failure;
 import io.submarine.cluster.internal.protocol.Query;
 import io.submarine.cluster.internal.protocol.Reply;
 import io.submarine.cluster.internal.protocol.Transactions;
@@ -16,8 +15,7 @@ import io.submarine.cluster.internal.support.concurrent.Callbacks;
  * no log entry, and every other command as a write. The query waits for the pending
  * writes of this client, because the transaction must see them.
  */
-record CommandSubmitter(WriteQueue queue, WriteDispatcher writes, Reads reads,
-		ClientThread thread) implements RetryQueue.Submitter {
+record CommandSubmitter(WriteQueue queue, WriteDispatcher writes, Reads reads) implements RetryQueue.Submitter {
 
 	@Override
 	public CompletableFuture<Reply> submit(String what, Command command, Duration limit) {
@@ -25,19 +23,13 @@ record CommandSubmitter(WriteQueue queue, WriteDispatcher writes, Reads reads,
 				|| !Transactions.onlyReads(command.getTransaction())) {
 			return this.writes.submit(what, command, limit);
 		}
-		long begin = this.thread.nanoTime();
 		Query query = Query.newBuilder().setTransaction(command.getTransaction()).build();
 		CompletableFuture<Reply> result = new CompletableFuture<>();
-		var _ = this.reads.submitAfter(this.queue.pendingWrites(), what, query, limit).thenCompose((reply) -> {
-			if (reply.getFailure().getCode() == Failure.Code.UNSUPPORTED) {
-				// A server of an older release runs transactions only through the log.
-				return this.writes.submit(what, command, limit.minusNanos(this.thread.nanoTime() - begin));
-			}
+		var _ = this.reads.submitAfter(this.queue.pendingWrites(), what, query, limit).thenApply((reply) -> {
 			if (reply.hasFailure()) {
 				throw ExceptionTranslator.ofCommand(what, reply.getFailure(), null);
 			}
-			return CompletableFuture.completedFuture(
-					Reply.newBuilder().setRevision(reply.getRevision()).setTransaction(reply.getTransaction()).build());
+			return Reply.newBuilder().setRevision(reply.getRevision()).setTransaction(reply.getTransaction()).build();
 		}).whenComplete(Callbacks.completing(result));
 		return result;
 	}

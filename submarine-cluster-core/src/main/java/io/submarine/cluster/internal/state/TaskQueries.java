@@ -35,7 +35,6 @@ final class TaskQueries {
 	static TaskReply answer(ClusterState state, TaskQuery query, long now) {
 		TaskStore store = state.tasks();
 		TaskReply.Builder reply = TaskReply.newBuilder()
-			.setFormatLevel(state.formatLevel())
 			.setWallMillis(now + state.wallOffsetMillis())
 			.setBytes(store.quotaBytes(state.limits()))
 			.setMaxBytes(Quotas.maxTaskBytes(state.limits()));

@@ -8,6 +8,7 @@ import io.submarine.cluster.internal.protocol.Deletion;
 import io.submarine.cluster.internal.protocol.Entry;
 import io.submarine.cluster.internal.protocol.Failure.Code;
 import io.submarine.cluster.internal.protocol.Failure.Rule;
+import io.submarine.cluster.internal.protocol.FormatLevel;
 import io.submarine.cluster.internal.protocol.OldJob;
 import io.submarine.cluster.internal.protocol.Recurrence;
 import io.submarine.cluster.internal.protocol.Register;
@@ -150,9 +151,8 @@ final class TaskRegistrations {
 	}
 
 	/**
-	 * Moves an old job record, unless an old instance has changed it or holds the job's
-	 * lock. Such an instance cannot create the record again, and cannot start a run
-	 * without it.
+	 * Moves an old job record, unless it has changed. The logs of the second format level
+	 * come from a time when old instances could still run, so they respect the job's lock.
 	 */
 	private static void migrate(Draft draft, OldJob old) {
 		TaskKey key = old.getTask().getKey();
@@ -160,8 +160,9 @@ final class TaskRegistrations {
 				&& !key.getId().isEmpty() && !old.getTask().hasClaim());
 		Entry record = draft.get(old.getRecordKey());
 		String ticket = draft.entries.ceilingKey(old.getLockPrefix());
-		if (record == null || record.getModRevision() != old.getModRevision()
-				|| (ticket != null && ticket.startsWith(old.getLockPrefix()))) {
+		boolean locked = !FormatLevel.THIRD.appliesAt(draft.formatLevel) && ticket != null
+				&& ticket.startsWith(old.getLockPrefix());
+		if (record == null || record.getModRevision() != old.getModRevision() || locked) {
 			return;
 		}
 		EntryOperations.remove(draft, record, Deletion.Cause.DELETED);

@@ -1,9 +1,7 @@
 package io.submarine.cluster.internal.task;
 
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
-import java.util.TreeMap;
 
 import org.slf4j.Logger;
 
@@ -12,11 +10,7 @@ import io.submarine.cluster.NotAppliedException.Reason;
 import io.submarine.cluster.ReadFailedException;
 import io.submarine.cluster.internal.client.ReplyReader;
 import io.submarine.cluster.internal.protocol.Command;
-import io.submarine.cluster.internal.protocol.Entry;
-import io.submarine.cluster.internal.protocol.Get;
-import io.submarine.cluster.internal.protocol.GetResult;
 import io.submarine.cluster.internal.protocol.Query;
-import io.submarine.cluster.internal.protocol.StoredTask;
 import io.submarine.cluster.internal.protocol.TaskEdit;
 import io.submarine.cluster.internal.protocol.TaskEdit.Action;
 import io.submarine.cluster.internal.protocol.TaskKey;
@@ -54,21 +48,10 @@ public final class JobTemplate implements ClusterJobs {
 		return views(Query.Consistency.LINEARIZABLE).stream().map(TaskViews::job).toList();
 	}
 
-	/** Returns all jobs in the order of their names, including those of old instances. */
+	/** Returns all jobs in the order of their names. */
 	public List<TaskView> views(Query.Consistency consistency) {
-		Map<String, TaskView> jobs = new TreeMap<>();
-		// A job that is migrated between the two reads appears in both.
-		for (Entry entry : this.calls.await("list jobs", () -> this.calls.oldJobs(consistency))) {
-			StoredTask old = OldJobs.parse(entry);
-			if (old != null) {
-				jobs.put(old.getKey().getId(), TaskViews.ofOld(old));
-			}
-		}
-		this.calls
-			.await("list jobs",
-					() -> this.calls.select(TaskSelection.newBuilder().setWithRuns(true).build(), consistency))
-			.forEach((view) -> jobs.put(view.getTask().getKey().getId(), view));
-		return List.copyOf(jobs.values());
+		TaskSelection all = TaskSelection.newBuilder().setWithRuns(true).build();
+		return this.calls.await("list jobs", () -> this.calls.select(all, consistency));
 	}
 
 	@Override
@@ -82,20 +65,11 @@ public final class JobTemplate implements ClusterJobs {
 		}
 		TaskKey key = TaskKeys.job(this.engine.settings().qualify(name));
 		this.calls.await("read " + TaskKeys.describe(key), this.engine::flush);
-		Optional<TaskView> old = old(key);
 		TaskSelection selection = TaskSelection.newBuilder().addKeys(key).setWithRuns(true).build();
-		return old.or(() -> this.calls
+		return this.calls
 			.await("read " + TaskKeys.describe(key), () -> this.calls.select(selection, Query.Consistency.LINEARIZABLE))
 			.stream()
-			.findFirst());
-	}
-
-	private Optional<TaskView> old(TaskKey key) {
-		String what = "read " + TaskKeys.describe(key);
-		Query query = Query.newBuilder().setGet(Get.newBuilder().setKey(OldJobs.keyOf(key.getId()))).build();
-		GetResult found = this.calls.await(what, () -> this.calls.client().query(what, query, this.calls.timeout()))
-			.getGet();
-		return Optional.ofNullable(found.hasEntry() ? OldJobs.parse(found.getEntry()) : null).map(TaskViews::ofOld);
+			.findFirst();
 	}
 
 	@Override
@@ -131,10 +105,6 @@ public final class JobTemplate implements ClusterJobs {
 						+ "name>. A job is not known until an instance has registered it, so during startup, use an "
 						+ "ApplicationRunner instead of @PostConstruct.")
 					.formatted(key.getId()));
-			}
-			if (old(key).isPresent()) {
-				throw rejected("Job '" + key.getId() + "' still belongs to the instances of an earlier release. Change "
-						+ "it there, or try again when all servers and one instance with the job have been upgraded.");
 			}
 		}
 		catch (ReadFailedException ex) {

@@ -10,6 +10,7 @@ import io.submarine.cluster.internal.protocol.Keys;
 import io.submarine.cluster.internal.protocol.OldJob;
 import io.submarine.cluster.internal.protocol.Recurrence;
 import io.submarine.cluster.internal.protocol.StoredTask;
+import io.submarine.cluster.internal.protocol.TaskKey;
 import io.submarine.cluster.internal.protocol.TaskKeys;
 import io.submarine.cluster.internal.protocol.TaskRun;
 import io.submarine.cluster.internal.protocol.TaskSchedule;
@@ -89,17 +90,21 @@ public final class OldJobs {
 			.setAttempt(node.path("attempt").asInt(1));
 	}
 
+	/** Stands in for an unreadable record, which may have contained a pause. */
+	static StoredTask paused(TaskKey job) {
+		return StoredTask.newBuilder()
+			.setKey(job)
+			.setPaused(true)
+			.setRecurrence(Recurrence.newBuilder().setDescription("unknown").setNextMillis(TaskKeys.NEVER))
+			.build();
+	}
+
 	/**
-	 * Prepares the migration of a record. It succeeds only while the job's lock is free,
-	 * so a run without an end was interrupted. A job with an unreadable record is paused,
-	 * because that record may have contained a pause.
+	 * Prepares the migration of a record. All instances of its release have stopped, so a
+	 * run without an end was interrupted.
 	 */
-	static OldJob migration(Entry entry, String name, @Nullable StoredTask content) {
-		StoredTask.Builder job = (content != null) ? content.toBuilder()
-				: StoredTask.newBuilder()
-					.setKey(TaskKeys.job(name))
-					.setPaused(true)
-					.setRecurrence(Recurrence.newBuilder().setDescription("unknown").setNextMillis(TaskKeys.NEVER));
+	static OldJob migration(Entry entry, StoredTask content) {
+		StoredTask.Builder job = content.toBuilder();
 		if (isRunning(job)) {
 			job.getRunsBuilder(0).setOutcome(TaskRun.Outcome.INTERRUPTED);
 			job.getRecurrenceBuilder()
@@ -109,7 +114,6 @@ public final class OldJobs {
 		return OldJob.newBuilder()
 			.setRecordKey(entry.getKey())
 			.setModRevision(entry.getModRevision())
-			.setLockPrefix(Ticket.prefixOf(Ticket.storedName("jobs/" + name)))
 			.setTask(job)
 			.build();
 	}

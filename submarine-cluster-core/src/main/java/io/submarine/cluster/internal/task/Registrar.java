@@ -49,8 +49,6 @@ final class Registrar {
 
 	private final WorkerLease lease;
 
-	private final Migration migration;
-
 	private final Runnable onChange;
 
 	private final Map<TaskKey, Local> handlers = new TreeMap<>(TaskKeys.ORDER);
@@ -78,11 +76,10 @@ final class Registrar {
 
 	private boolean busy;
 
-	Registrar(TaskCalls calls, Loop loop, WorkerLease lease, Migration migration, Runnable onChange) {
+	Registrar(TaskCalls calls, Loop loop, WorkerLease lease, Runnable onChange) {
 		this.calls = calls;
 		this.loop = loop;
 		this.lease = lease;
-		this.migration = migration;
 		this.onChange = onChange;
 	}
 
@@ -219,28 +216,15 @@ final class Registrar {
 			return null;
 		}
 		if (this.migrationDue && isWorking()) {
-			return this.migration.pass(this.handlers.keySet()).thenRunAsync(this::migrated, this.loop);
+			return Migration.run(this.calls, this.handlers.keySet(), this.loop)
+				.thenRunAsync(() -> this.migrationDue = false, this.loop);
 		}
-		List<TaskKey> batch = this.changed.stream().filter((key) -> !this.migration.blocks(key)).limit(BATCH).toList();
+		List<TaskKey> batch = this.changed.stream().limit(BATCH).toList();
 		if (current != 0 && !batch.isEmpty()) {
 			return register(batch);
 		}
-		List<Instruction> waiting = this.instructions.values()
-			.stream()
-			.filter((each) -> !this.migration.blocks(each.override.getKey()))
-			.limit(BATCH)
-			.toList();
+		List<Instruction> waiting = this.instructions.values().stream().limit(BATCH).toList();
 		return waiting.isEmpty() ? null : override(waiting);
-	}
-
-	private void migrated() {
-		this.migrationDue = false;
-		if (this.migration.isUnfinished()) {
-			this.loop.schedule(() -> {
-				this.migrationDue = true;
-				this.onChange.run();
-			}, TaskCalls.RETRY);
-		}
 	}
 
 	private CompletableFuture<?> register(List<TaskKey> batch) {

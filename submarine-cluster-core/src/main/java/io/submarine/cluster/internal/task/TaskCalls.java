@@ -8,19 +8,12 @@ import java.util.function.Function;
 import java.util.function.Supplier;
 
 import io.submarine.cluster.NotAppliedException;
-import io.submarine.cluster.NotAppliedException.Reason;
 import io.submarine.cluster.internal.client.ClusterClient;
 import io.submarine.cluster.internal.client.ReplyReader;
-import io.submarine.cluster.internal.client.feed.PrefixReader;
 import io.submarine.cluster.internal.protocol.Command;
-import io.submarine.cluster.internal.protocol.Entry;
-import io.submarine.cluster.internal.protocol.FormatLevel;
-import io.submarine.cluster.internal.protocol.Keys;
-import io.submarine.cluster.internal.protocol.ListQuery;
 import io.submarine.cluster.internal.protocol.Query;
 import io.submarine.cluster.internal.protocol.QueryReply;
 import io.submarine.cluster.internal.protocol.Reply;
-import io.submarine.cluster.internal.protocol.TaskKeys;
 import io.submarine.cluster.internal.protocol.TaskQuery;
 import io.submarine.cluster.internal.protocol.TaskReply;
 import io.submarine.cluster.internal.protocol.TaskSelection;
@@ -34,8 +27,6 @@ import io.submarine.cluster.internal.protocol.TaskView;
  */
 record TaskCalls(ClusterClient client, Duration timeout) {
 
-	static final String NOT_UPGRADED = "not all servers have been upgraded to a release that supports tasks";
-
 	static final Duration RETRY = Duration.ofSeconds(1);
 
 	CompletableFuture<Reply> write(String what, Command.Builder command) {
@@ -43,27 +34,14 @@ record TaskCalls(ClusterClient client, Duration timeout) {
 			.startAsync(() -> this.client.write(what, command.setReservedKeys(true).build(), this.timeout));
 	}
 
-	/**
-	 * Sends a query. The reply of a server that does not know tasks is empty, and has the
-	 * format level 0.
-	 */
 	CompletableFuture<TaskReply> query(String what, TaskQuery.Builder query, Query.Consistency consistency) {
 		Query request = Query.newBuilder().setConsistency(consistency).setTasks(query).build();
 		return ReplyReader.startAsync(() -> this.client.query(what, request, this.timeout))
-			.exceptionallyCompose((failure) -> (failure instanceof NotAppliedException rejected
-					&& rejected.reason() == Reason.INVALID_REQUEST)
-							? CompletableFuture.completedFuture(QueryReply.getDefaultInstance())
-							: CompletableFuture.failedFuture(failure))
 			.thenApply(QueryReply::getTasks);
 	}
 
 	CompletableFuture<TaskReply> query(String what, TaskQuery.Builder query) {
 		return query(what, query, Query.Consistency.LINEARIZABLE);
-	}
-
-	CompletableFuture<Boolean> isSupported() {
-		return query("read the format level", TaskQuery.newBuilder())
-			.thenApply((reply) -> FormatLevel.SECOND.appliesAt(reply.getFormatLevel()));
 	}
 
 	/**
@@ -86,20 +64,6 @@ record TaskCalls(ClusterClient client, Duration timeout) {
 					.setLimit(Math.max(0, selection.getLimit() - page.getTasksCount()))
 					.build(), consistency, found);
 			}, this.client.ownTasks());
-	}
-
-	/** Reads the job records of the first format level. */
-	CompletableFuture<List<Entry>> oldJobs(Query.Consistency consistency) {
-		Query query = Query.newBuilder()
-			.setConsistency(consistency)
-			.setList(ListQuery.newBuilder().setPrefix(Keys.JOBS))
-			.build();
-		return ReplyReader.startAsync(() -> new PrefixReader(this.client).read("list jobs", query, this.timeout))
-			.thenApply((reply) -> reply.getList()
-				.getEntriesList()
-				.stream()
-				.filter((entry) -> TaskKeys.isOldJob(entry.getKey()))
-				.toList());
 	}
 
 	/**

@@ -70,8 +70,7 @@ public final class TaskEngine {
 				this::changed);
 		WorkerLease lease = new WorkerLease(this.calls, settings.leaseTtl(), this::leaseChanged);
 		this.runs = new Runs(client, this.loop, settings.longRunThreshold(), this::changed);
-		this.registrar = new Registrar(this.calls, this.loop, lease,
-				new Migration(this.calls, this.loop, settings.application()), this::changed);
+		this.registrar = new Registrar(this.calls, this.loop, lease, this::changed);
 		this.monitor = new JobMonitor(this.calls, this.loop, this.runs, settings.application(), settings.maxDelay());
 		this.failures = this.runs.log;
 		this.workflows = new WorkflowWatch(this.calls, this.loop);

@@ -97,17 +97,6 @@ public final class TaskViews {
 		return task.getKey().getId().substring(task.getPart().getWorkflow().getId().length() + 1);
 	}
 
-	/** Presents a job whose record has not been migrated yet. */
-	static TaskView ofOld(StoredTask job) {
-		Recurrence recurrence = job.getRecurrence();
-		boolean off = job.getPaused() || recurrence.hasSchedule() || recurrence.getNextMillis() == TaskKeys.NEVER;
-		return TaskView.newBuilder()
-			.setTask(job)
-			.setNextMillis(off ? 0 : recurrence.getNextMillis())
-			.setRequestedMillis(recurrence.getRequestedMillis())
-			.build();
-	}
-
 	private static List<JobRun> history(StoredTask task) {
 		return task.getRunsList().stream().limit(HISTORY).map(TaskViews::run).toList();
 	}

@@ -53,8 +53,6 @@ final class TaskWriter {
 
 	private final Outboxes outboxes;
 
-	private volatile boolean supported;
-
 	TaskWriter(TaskEngine engine, ObservedClient observed, Outboxes outboxes) {
 		this.engine = engine;
 		this.calls = engine.calls;
@@ -192,7 +190,8 @@ final class TaskWriter {
 
 	/** Applies an edit regardless of any transaction. */
 	TaskEditResult send(TaskEdit edit, boolean named) {
-		awaitSupport();
+		this.calls.client().startIfNew();
+		this.calls.client().startupWait().await(false);
 		if (named || !edit.getGroup().isEmpty()) {
 			awaitRows(edit);
 		}
@@ -269,33 +268,6 @@ final class TaskWriter {
 	void awaitAllRows() {
 		this.calls.client().startIfNew();
 		this.outboxes.awaitSweep();
-	}
-
-	/**
-	 * Waits briefly for the format level, which a cluster raises shortly after its last
-	 * server was upgraded.
-	 */
-	private void awaitSupport() {
-		this.calls.client().startIfNew();
-		this.calls.client().startupWait().await(false);
-		long deadline = this.calls.nanoTime() + this.calls.timeout().toNanos();
-		try {
-			while (!this.supported) {
-				if (this.calls.await("read the format level", this.calls::isSupported)) {
-					this.supported = true;
-				}
-				else if (this.calls.nanoTime() - deadline > 0) {
-					throw new NotAppliedException(Reason.INVALID_REQUEST,
-							"The task was not changed because " + TaskCalls.NOT_UPGRADED + ".", null);
-				}
-				else {
-					this.calls.client().scheduler().park(Duration.ofMillis(100));
-				}
-			}
-		}
-		catch (ReadFailedException ex) {
-			throw new NotAppliedException(Reason.NO_QUORUM, "The task was not changed. Cause: " + ex.getMessage(), ex);
-		}
 	}
 
 	private record AtCommit(TaskWriter writer, TaskEdit edit, boolean named) implements Frame.Action {

@@ -2,23 +2,18 @@ package io.submarine.cluster.internal.task;
 
 import java.time.Duration;
 import java.util.List;
-import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicBoolean;
-import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Supplier;
 
 import org.jspecify.annotations.Nullable;
-import org.slf4j.Logger;
 
 import io.submarine.cluster.internal.client.ClusterClient;
 import io.submarine.cluster.internal.client.lease.LeaseKeeper;
 import io.submarine.cluster.internal.protocol.Command;
 import io.submarine.cluster.internal.protocol.LeaseGrant;
 import io.submarine.cluster.internal.protocol.LockTrust;
-import io.submarine.cluster.internal.support.concurrent.Loggers;
 import io.submarine.cluster.internal.support.concurrent.Loop;
 import io.submarine.cluster.internal.support.concurrent.Moment;
-import io.submarine.cluster.task.ClusterTasks;
 
 /**
  * Obtains and renews the lease that identifies this instance as a worker. The lease is
@@ -26,13 +21,8 @@ import io.submarine.cluster.task.ClusterTasks;
  */
 final class WorkerLease {
 
-	private static final Logger logger = Loggers.get(ClusterTasks.class);
-
 	/** The number of renewals that are sent while the lease is trusted. */
 	private static final int RENEWALS = 4;
-
-	/** A new cluster needs a moment to reach its format level. */
-	private static final int QUIET_ATTEMPTS = 25;
 
 	private static final Duration PAUSE = Duration.ofMillis(200);
 
@@ -45,8 +35,6 @@ final class WorkerLease {
 	private final Runnable onChange;
 
 	private final AtomicBoolean requesting = new AtomicBoolean();
-
-	private final AtomicInteger unsupported = new AtomicInteger();
 
 	private volatile @Nullable LeaseKeeper keeper;
 
@@ -85,29 +73,18 @@ final class WorkerLease {
 		if (current() != null || !this.requesting.compareAndSet(false, true)) {
 			return;
 		}
-		var _ = this.calls.isSupported()
-			.thenComposeAsync((supported) -> supported ? grant() : CompletableFuture.completedFuture(false), this.loop)
-			.whenComplete((granted, failure) -> {
-				if (failure == null && !granted && this.unsupported.incrementAndGet() == QUIET_ATTEMPTS) {
-					logger.warn("This instance runs no jobs or tasks yet, because {}. Until then, only the instances "
-							+ "of the earlier release run jobs.", TaskCalls.NOT_UPGRADED);
-				}
-				this.loop.schedule(() -> {
-					this.requesting.set(false);
-					this.onChange.run();
-				}, (failure == null && granted) ? Duration.ZERO : PAUSE);
-			});
-	}
-
-	private CompletableFuture<Boolean> grant() {
 		Moment sentAt = this.loop.clock().now();
-		return this.calls
+		var _ = this.calls
 			.write("The request to grant a lease for tasks",
 					Command.newBuilder().setLeaseGrant(LeaseGrant.newBuilder().setTtlMillis(this.ttl.toMillis())))
-			.thenApplyAsync((reply) -> keep(reply.getLease().getId(), sentAt), this.loop);
+			.thenAcceptAsync((reply) -> keep(reply.getLease().getId(), sentAt), this.loop)
+			.whenComplete((done, failure) -> this.loop.schedule(() -> {
+				this.requesting.set(false);
+				this.onChange.run();
+			}, (failure == null) ? Duration.ZERO : PAUSE));
 	}
 
-	private boolean keep(long id, Moment sentAt) {
+	private void keep(long id, Moment sentAt) {
 		ClusterClient client = this.calls.client();
 		Supplier<Duration> trusted = () -> client.limitLockTrust(LockTrust.of(this.ttl));
 		LeaseKeeper granted = new LeaseKeeper(id, sentAt,
@@ -120,7 +97,6 @@ final class WorkerLease {
 		this.keeper = granted;
 		// Waiting for the grant may have used up most of the trusted time.
 		granted.startNow();
-		return true;
 	}
 
 	private void changed() {

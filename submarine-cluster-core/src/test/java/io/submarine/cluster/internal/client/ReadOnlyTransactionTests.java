@@ -1,7 +1,6 @@
 package io.submarine.cluster.internal.client;
 
 import java.time.Duration;
-import java.util.List;
 import java.util.concurrent.CompletableFuture;
 
 import io.submarine.cluster.ConditionFailedException;
@@ -12,7 +11,6 @@ import io.submarine.cluster.internal.protocol.Query;
 import io.submarine.cluster.internal.store.MetadataTemplates;
 import io.submarine.cluster.metadata.ClusterMetadataTemplate;
 import io.submarine.cluster.metadata.MetadataEntry;
-import io.submarine.cluster.metadata.ReadOptions;
 import io.submarine.cluster.metadata.Transaction;
 import io.submarine.cluster.metadata.TransactionResult;
 import org.junit.jupiter.api.AfterEach;
@@ -113,20 +111,6 @@ class ReadOnlyTransactionTests {
 		query.getTransactionBuilder().addSuccessBuilder().setPut(Calls.put("a", "2").getPut());
 		assertThat(this.servers.state().query(query.build()).getFailure().getCode())
 			.isEqualTo(Failure.Code.UNSUPPORTED);
-	}
-
-	@Test
-	void oldServerRunsTheTransactionThroughTheLogAndRejectsTheNewReads() {
-		this.metadata.put("b", 2);
-		this.servers.server(0).old = true;
-		assertThat(value(this.metadata.commit(this.read))).isOne();
-		assertThat(this.servers.applied()).filteredOn(Command::hasTransaction).hasSize(1);
-		assertThat(this.metadata.list("", Integer.class, ReadOptions.descending()).values()).containsExactly(2, 1);
-		for (Runnable call : List.<Runnable>of(() -> this.metadata.count(""), () -> this.metadata.listKeys(""),
-				() -> this.metadata.getAll(List.of("a"), Integer.class),
-				() -> this.metadata.list("", Integer.class, ReadOptions.descending(), ReadOptions.limit(1)))) {
-			assertThatNotApplied(Reason.INVALID_REQUEST).isThrownBy(call::run).withMessageContaining("newer release");
-		}
 	}
 
 	private static int value(TransactionResult result) {

@@ -78,9 +78,6 @@ final class ScriptedServer {
 	 */
 	volatile boolean hints = true;
 
-	/** Whether the server knows only the queries of version 0.1. */
-	volatile boolean old;
-
 	/** A second address of the server. */
 	volatile @Nullable ServerAddress alias;
 
@@ -191,13 +188,10 @@ final class ScriptedServer {
 			case QUERY -> {
 				this.queries.incrementAndGet();
 				boolean local = request.getQuery().getConsistency() == Query.Consistency.LOCAL;
-				Query known = this.old
-						? request.getQuery().toBuilder().clearTransaction().clearCountPrefix().clearRange().build()
-						: request.getQuery();
 				if (request.getAsksFollower()) {
 					reply.setClaim(claim());
 				}
-				yield reply.setQuery((local ? state() : this.servers.state()).query(known)).build();
+				yield reply.setQuery((local ? state() : this.servers.state()).query(request.getQuery())).build();
 			}
 			case TERM_QUERY -> reply.setFollowerTerm(FollowerTerm.newBuilder()
 				.setFollower(this.address.toString())

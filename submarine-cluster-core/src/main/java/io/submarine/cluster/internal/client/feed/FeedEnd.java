@@ -48,7 +48,7 @@ public final class FeedEnd {
 	/**
 	 * Finds where the change feed ended at an earlier reading of the client's monotonic
 	 * clock, when the client may not have been connected yet. The result can be too early
-	 * by the latency of the requests. An older server reports the current end.
+	 * by the latency of the requests.
 	 */
 	public static CompletableFuture<FeedCursor> findAt(ClusterClient client, long nanos, Duration timeout) {
 		// The write changes nothing, but advances the log time of an idle cluster, whose

@@ -48,8 +48,7 @@ public record FeedFilter(FeedRequest wanted, boolean singleKey) {
 
 	/**
 	 * Asks the server to send only the deletions of the selected entries and to omit the
-	 * puts. The reader must still tolerate puts, because an older server ignores this
-	 * option.
+	 * puts.
 	 * @return a modified copy of this filter
 	 */
 	public FeedFilter withoutPuts() {

@@ -10,6 +10,7 @@ import io.submarine.cluster.internal.protocol.Configure;
 import io.submarine.cluster.internal.protocol.FeedChunk;
 import io.submarine.cluster.internal.protocol.FeedRequest;
 import io.submarine.cluster.internal.protocol.FollowerTerm;
+import io.submarine.cluster.internal.protocol.FormatLevel;
 import io.submarine.cluster.internal.protocol.KeepAliveReply;
 import io.submarine.cluster.internal.protocol.LeaderClaim;
 import io.submarine.cluster.internal.protocol.Refusal;
@@ -152,8 +153,12 @@ record RequestHandler(ServerSettings settings, DataRequests data, StatusTracker 
 		if (invalid == null) {
 			return writeRefusal();
 		}
-		return (!leading && request.getFormatLevel() > this.replica.state().formatLevel())
-				? RequestRefusals.notLeader(this.status.leader()) : invalid;
+		int level = this.replica.state().formatLevel();
+		if (!leading && request.getFormatLevel() > level) {
+			return RequestRefusals.notLeader(this.status.leader());
+		}
+		return (level < FormatLevel.REQUIRED)
+				? RequestRefusals.unavailable("the Raft leader has not yet raised the format level") : invalid;
 	}
 
 	private @Nullable Refusal writeRefusal() {
