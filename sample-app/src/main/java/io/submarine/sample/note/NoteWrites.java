@@ -25,8 +25,6 @@ final class NoteWrites {
 	 */
 	static final int MAX_PARAGRAPHS = 100;
 
-	private static final String VALUE_LIMIT = "submarine.cluster.metadata.max-value-size";
-
 	private final ClusterMetadataOperations metadata;
 
 	private final NoteRepository repository;
@@ -52,11 +50,11 @@ final class NoteWrites {
 		catch (NotAppliedException ex) {
 			// The library's message refers to keys and operations, which the user of a
 			// notebook does not know.
-			if (ex.reason() == Reason.LIMIT_EXCEEDED && String.valueOf(ex.getMessage()).contains(VALUE_LIMIT)) {
+			if (ex.reason() == Reason.LIMIT_EXCEEDED) {
 				throw new NotAppliedException(Reason.LIMIT_EXCEEDED,
-						("The paragraph is too large. Split it, or clear its output. By default, the text and the "
-								+ "output of a paragraph are limited to 65536 bytes together (%s).")
-							.formatted(VALUE_LIMIT),
+						"The paragraph is too large, or too many large paragraphs were changed at once. Split it, or "
+								+ "clear its output. By default, the text and the output of a paragraph are limited "
+								+ "to 65536 bytes together (submarine.cluster.metadata.max-value-size).",
 						ex);
 			}
 			throw ex;

@@ -146,8 +146,7 @@ public class JdbcRows implements Rows {
 
 	private static boolean isConfirmed(Statement deletion) throws SQLException {
 		for (SQLWarning warning = deletion.getWarnings(); warning != null; warning = warning.getNextWarning()) {
-			if (String.valueOf(warning.getMessage()).contains(OutboxSql.NO_ROWS)
-					|| Postgres.mayReportCanceledWait(warning)) {
+			if (OutboxSql.NO_ROWS.equals(warning.getSQLState()) || Postgres.mayReportCanceledWait(warning)) {
 				return false;
 			}
 		}

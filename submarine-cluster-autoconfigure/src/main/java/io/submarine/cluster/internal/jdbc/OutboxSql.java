@@ -19,8 +19,8 @@ import io.submarine.cluster.internal.outbox.Rows;
  */
 final class OutboxSql {
 
-	/** The text of the message with which a deletion reports that it found no row. */
-	static final String NO_ROWS = "submarine: no rows";
+	/** The SQL state of the notice with which a deletion reports that it found no row. */
+	static final String NO_ROWS = "02000";
 
 	/**
 	 * Settings that last until the end of the transaction, so that they also work behind
@@ -142,7 +142,7 @@ final class OutboxSql {
 				DO $$ DECLARE ids bigint[] := '{%2$s}'; BEGIN PERFORM %3$s, %4$s;
 				DELETE FROM %1$s WHERE ctid = ANY (ARRAY(SELECT ctid FROM %1$s WHERE id = ANY (ids) ORDER BY id))
 				AND id + 0 = ANY (ids);
-				IF NOT FOUND THEN RAISE INFO '%5$s'; END IF; COMMIT; END $$""".formatted(this.table, join(ids, ","),
+				IF NOT FOUND THEN RAISE INFO SQLSTATE '%5$s'; END IF; COMMIT; END $$""".formatted(this.table, join(ids, ","),
 				POSTGRES_PLAN, Postgres.DURABLE_COMMIT, NO_ROWS);
 	}
 

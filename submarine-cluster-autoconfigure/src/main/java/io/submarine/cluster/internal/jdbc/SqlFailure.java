@@ -2,6 +2,9 @@ package io.submarine.cluster.internal.jdbc;
 
 import java.sql.SQLException;
 import java.sql.SQLTimeoutException;
+import java.util.Objects;
+import java.util.Set;
+import java.util.stream.Stream;
 
 import io.submarine.cluster.internal.sqllog.LogStoreException.Problem;
 import org.jspecify.annotations.Nullable;
@@ -17,6 +20,10 @@ enum SqlFailure {
 
 	/** The prefix of the SQL states that name a constant of this enum. */
 	private static final String OWN_STATE = "submarine:";
+
+	/** The drivers of MySQL and MariaDB check the packet size themselves, without a code. */
+	private static final Set<String> OVERSIZED_PACKETS = Set.of("com.mysql.cj.jdbc.exceptions.PacketTooBigException",
+			"org.mariadb.jdbc.export.MaxAllowedPacketException");
 
 	private static final String SELECT_SCHEMA = "The cluster uses the default schema of its connections, and ignores the "
 			+ "schema settings of Flyway, Liquibase and Hibernate. To select a schema, set "
@@ -41,13 +48,14 @@ enum SqlFailure {
 		if (state.startsWith(OWN_STATE)) {
 			return valueOf(state.substring(OWN_STATE.length()));
 		}
-		// The drivers of MySQL and MariaDB check this limit themselves, without a code.
-		if (String.valueOf(ex.getMessage()).contains("max_allowed_packet")) {
+		if (Stream.<Throwable>iterate(ex, Objects::nonNull, Throwable::getCause)
+			.anyMatch((cause) -> OVERSIZED_PACKETS.contains(cause.getClass().getName()))) {
 			return PACKET_LIMIT;
 		}
 		return switch (ex.getErrorCode()) {
 			case 1021, 1114 -> DISK_FULL;
 			case 1205, 1969 -> TIMEOUT;
+			case 1153 -> PACKET_LIMIT;
 			case 1062 -> DUPLICATE_KEY;
 			case 1020 -> ROLLED_BACK;
 			case 1046, 1049 -> NO_SCHEMA;

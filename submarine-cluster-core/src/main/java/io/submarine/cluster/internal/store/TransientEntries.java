@@ -12,6 +12,7 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 
+import com.google.common.base.Throwables;
 import com.google.common.hash.Hashing;
 import com.google.protobuf.ByteString;
 import io.submarine.cluster.NotAppliedException;
@@ -57,8 +58,6 @@ public final class TransientEntries {
 	private static final int MAX_WRITES_PER_QUOTA = 64;
 
 	private static final int MAX_SEGMENT_LENGTH = 128;
-
-	private static final String OVER_BUDGET = " was not applied, in order to protect the database: ";
 
 	private final ClusterClient client;
 
@@ -136,7 +135,8 @@ public final class TransientEntries {
 		Refusal overBudget = (local != null) ? local.budgetRefusal(command) : null;
 		if (overBudget != null) {
 			return CompletableFuture.failedFuture(new NotAppliedException(NotAppliedException.Reason.QUEUE_FULL,
-					what + OVER_BUDGET + overBudget.getMessage(), null));
+					what + " was not applied, in order to protect the database: " + overBudget.getMessage(),
+					new OverBudgetException()));
 		}
 		return Objects.requireNonNull(this.windows.get(quota))
 			.write(what, owner(quota, transaction), command, timeout)
@@ -149,7 +149,8 @@ public final class TransientEntries {
 	 * requests.
 	 */
 	public static boolean isOverBudget(@Nullable Throwable failure) {
-		return failure instanceof NotAppliedException && String.valueOf(failure.getMessage()).contains(OVER_BUDGET);
+		return failure instanceof NotAppliedException
+				&& Throwables.getCausalChain(failure).stream().anyMatch(OverBudgetException.class::isInstance);
 	}
 
 	/**
@@ -247,6 +248,17 @@ public final class TransientEntries {
 	public static String segment(String namespace) {
 		String encoded = URLEncoder.encode(namespace, StandardCharsets.UTF_8);
 		return (encoded.isEmpty() || encoded.length() > MAX_SEGMENT_LENGTH) ? hash(namespace) : encoded;
+	}
+
+	/** Has no stack trace, because a flood of requests causes many of them. */
+	private static final class OverBudgetException extends Exception {
+
+		private static final long serialVersionUID = 1L;
+
+		OverBudgetException() {
+			super("The quota has used up its budget of writes", null, false, false);
+		}
+
 	}
 
 }
