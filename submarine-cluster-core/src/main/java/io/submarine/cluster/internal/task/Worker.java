@@ -1,6 +1,5 @@
 package io.submarine.cluster.internal.task;
 
-import java.time.DateTimeException;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -12,7 +11,6 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
 import java.util.random.RandomGenerator;
-import java.util.stream.Stream;
 
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -25,13 +23,11 @@ import io.submarine.cluster.internal.protocol.Query;
 import io.submarine.cluster.internal.protocol.Reply;
 import io.submarine.cluster.internal.protocol.StoredTask;
 import io.submarine.cluster.internal.protocol.TaskKey;
-import io.submarine.cluster.internal.protocol.TaskKeys;
 import io.submarine.cluster.internal.protocol.TaskQuery;
 import io.submarine.cluster.internal.protocol.TaskReply;
 import io.submarine.cluster.internal.protocol.TaskResult;
 import io.submarine.cluster.internal.protocol.Work;
 import io.submarine.cluster.internal.protocol.WorkResult;
-import io.submarine.cluster.internal.support.concurrent.LogLimiter;
 import io.submarine.cluster.internal.support.concurrent.Loggers;
 import io.submarine.cluster.internal.support.concurrent.Loop;
 import io.submarine.cluster.task.ClusterTasks;
@@ -71,36 +67,17 @@ final class Worker {
 
 	private final RandomGenerator random;
 
-	private final LogLimiter warning = new LogLimiter();
+	private final Plans plans;
 
 	/** The runs of a shutdown that the cluster does not know about yet. */
 	private final Set<Long> shuttingDown = new TreeSet<>();
 
-	/**
-	 * The tasks that are left to other workers, because their schedule is unknown here.
-	 */
-	private final Set<TaskKey> unplannable = new TreeSet<>(TaskKeys.ORDER);
-
 	/** The futures that wait until no run or result is left. */
 	private final List<CompletableFuture<Void>> drains = new ArrayList<>();
 
-	/** Whether a request or a deliberate wait is in progress. */
-	private boolean busy;
+	private State state = State.IDLE;
 
-	/** Whether a deliberate wait is in progress. */
-	private boolean holding;
-
-	/** Whether something has happened since the last request was sent. */
-	private boolean stale;
-
-	/**
-	 * Whether this worker knows of a task before its rivals, and need not wait for them.
-	 */
-	private boolean first;
-
-	private Outlook latest = Outlook.getDefaultInstance();
-
-	private long latestNanos;
+	private Unseen unseen = Unseen.NOTHING;
 
 	private long pauseMillis = Signals.FIRST_PAUSE_MILLIS;
 
@@ -118,6 +95,7 @@ final class Worker {
 		this.monitor = monitor;
 		this.signals = new Signals(calls, loop, this::wake);
 		this.carriers = new Carriers(loop.clock());
+		this.plans = new Plans(loop, registrar, monitor.maxDelay);
 		this.random = calls.client().scheduler().newRandom();
 	}
 
@@ -133,7 +111,9 @@ final class Worker {
 
 	void wake() {
 		this.pauseMillis = Signals.FIRST_PAUSE_MILLIS;
-		this.stale = true;
+		if (this.unseen == Unseen.NOTHING) {
+			this.unseen = Unseen.CHANGES;
+		}
 		step();
 	}
 
@@ -143,7 +123,7 @@ final class Worker {
 	 */
 	void stored(TaskKey task) {
 		if (this.registrar.handler(task) != null) {
-			this.first = true;
+			this.unseen = Unseen.OWN_TASK;
 			this.carriers.ended(true);
 			wake();
 		}
@@ -151,7 +131,7 @@ final class Worker {
 
 	/** Adds the next {@link Work} to an enqueue, if its task could start immediately. */
 	void offer(Enqueue enqueue) {
-		this.carriers.offer(enqueue, !this.holding && canStart(enqueue.handler));
+		this.carriers.offer(enqueue, this.state != State.HOLDING && canStart(enqueue.handler));
 		if (this.carriers.isWaiting()) {
 			step();
 		}
@@ -172,7 +152,7 @@ final class Worker {
 	}
 
 	private void step() {
-		if (this.busy) {
+		if (this.state != State.IDLE) {
 			return;
 		}
 		this.timer.cancel();
@@ -185,7 +165,7 @@ final class Worker {
 		}
 		completeDrains();
 		if (watching && this.lease.current() != null) {
-			glance(this.first);
+			glance((this.unseen == Unseen.OWN_TASK) ? Turn.NOW : Turn.AFTER_RIVALS);
 		}
 	}
 
@@ -199,7 +179,7 @@ final class Worker {
 	private Work.Builder describe(@Nullable LeaseKeeper keeper) {
 		Work.Builder work = Work.newBuilder()
 			.setWorker((keeper != null) ? keeper.id() : 0)
-			.addAllAvoided(this.unplannable);
+			.addAllAvoided(this.plans.unplannable());
 		for (Run run : this.runs.all()) {
 			work.addRunning(run.lock.token());
 			if (run.lock.worker() != work.getWorker()) {
@@ -218,31 +198,29 @@ final class Worker {
 	 * Reads the outlook from this instance's copy of the data, without a round trip. The
 	 * copy may be behind, so it can only prove that a {@link Work} is worth sending.
 	 */
-	private void glance(boolean waited) {
+	private void glance(Turn turn) {
 		if (this.calls.client().localServer() == null) {
-			look(waited);
+			look(turn);
 			return;
 		}
 		request(outlook(Query.Consistency.LOCAL), (outlook) -> {
 			if (isWanted(outlook)) {
-				follow(outlook.toBuilder().clearRevoked().clearSuperseded().build(), waited, true);
+				follow(outlook.toBuilder().clearRevoked().clearSuperseded().build(), turn);
 			}
-			else if (this.stale || hasNews()) {
-				this.first |= waited;
-				step();
+			else if (this.unseen == Unseen.NOTHING && !hasNews()) {
+				look(turn);
 			}
 			else {
-				look(waited);
+				if (turn == Turn.NOW) {
+					this.unseen = Unseen.OWN_TASK;
+				}
+				step();
 			}
 		});
 	}
 
-	/**
-	 * Reads the outlook.
-	 * @param waited whether this worker has already given its rivals a chance
-	 */
-	private void look(boolean waited) {
-		request(outlook(Query.Consistency.LINEARIZABLE), (outlook) -> follow(outlook, waited, true));
+	private void look(Turn turn) {
+		request(outlook(Query.Consistency.LINEARIZABLE), (outlook) -> follow(outlook, turn));
 	}
 
 	private CompletableFuture<Outlook> outlook(Query.Consistency consistency) {
@@ -266,10 +244,10 @@ final class Worker {
 		List<TaskResult> results = this.runs.results.next();
 		List<Long> starting = this.runs.isolation.starting();
 		List<Long> announced = List.copyOf(this.shuttingDown);
-		List<Plan> plans = plan(Stream.concat(offers.stream(), this.latest.getUpcomingList().stream()).toList());
+		List<Plan> planned = this.plans.plan(offers);
 		Work.Builder work = describe(keeper).setInstance(this.memberId.get())
 			.addAllResults(results)
-			.addAllPlans(plans)
+			.addAllPlans(planned)
 			.addAllStarting(starting)
 			.addAllShuttingDown(announced);
 		long sentNanos = this.calls.nanoTime();
@@ -292,10 +270,11 @@ final class Worker {
 			}
 			boolean progress = !results.isEmpty() || !starting.isEmpty() || result.getClaimedCount() > 0
 					|| result.getNoticesCount() > 0 || !offers.equals(result.getOutlook().getOffersList());
-			// A worker that has just finished tasks need not wait for its rivals.
 			boolean succeeded = results.stream().allMatch((each) -> each.getKind() == TaskResult.Kind.SUCCEEDED);
+			// A worker that has just finished tasks need not wait for its rivals.
+			Turn turn = result.getOutlook().getFailedHere() ? Turn.AFTER_RIVALS : Turn.NOW;
 			follow((progress && succeeded) ? aged(result.getOutlook(), sentNanos) : result.getOutlook(),
-					!result.getOutlook().getFailedHere(), progress);
+					progress ? turn : Turn.AFTER_PAUSE);
 		});
 	}
 
@@ -341,11 +320,10 @@ final class Worker {
 	}
 
 	private <T> void request(CompletableFuture<T> response, Consumer<T> then, Runnable retry) {
-		this.busy = true;
-		this.stale = false;
-		this.first = false;
+		this.state = State.REQUESTING;
+		this.unseen = Unseen.NOTHING;
 		var _ = response.whenComplete((reply, failure) -> this.loop.execute(() -> {
-			this.busy = false;
+			this.state = State.IDLE;
 			if (failure == null) {
 				then.accept(reply);
 				return;
@@ -358,71 +336,86 @@ final class Worker {
 
 	private void holdFor(Duration delay, Runnable next) {
 		this.carriers.decline();
-		this.busy = true;
-		this.holding = true;
+		this.state = State.HOLDING;
 		this.loop.schedule(() -> {
-			this.busy = false;
-			this.holding = false;
+			this.state = State.IDLE;
 			next.run();
 		}, delay);
 	}
 
-	/**
-	 * Acts on an outlook.
-	 * @param progress false after a command without any effect, which must not be
-	 * repeated at once
-	 */
-	private void follow(Outlook outlook, boolean waited, boolean progress) {
+	/** Claims what an outlook offers when it is this worker's turn, or else sleeps. */
+	private void follow(Outlook outlook, Turn turn) {
 		this.runs.stop(outlook);
-		this.latest = outlook;
-		this.latestNanos = this.calls.nanoTime();
-		boolean wanted = isWanted(outlook);
-		boolean hasResults = hasNews();
-		if (!progress && wanted) {
+		this.plans.received(outlook);
+		if (!isWanted(outlook)) {
+			findNothing(outlook);
+		}
+		else if (turn == Turn.AFTER_PAUSE) {
 			holdFor(Duration.ofMillis(Signals.FIRST_PAUSE_MILLIS), this::step);
 		}
-		else if (wanted && !waited && !hasResults && outlook.getRivals() > 0) {
+		else if (turn == Turn.AFTER_RIVALS && outlook.getRivals() > 0 && !hasNews()) {
 			long limit = WAIT_PER_RIVAL_MILLIS * outlook.getRivals();
 			holdFor(outlook.getFailedHere() ? Duration.ofMillis(limit + WAIT_AFTER_FAILURE_MILLIS)
-					: Duration.ofNanos(this.random.nextLong(limit * 1_000_000)), () -> look(true));
+					: Duration.ofNanos(this.random.nextLong(limit * 1_000_000)), () -> look(Turn.NOW));
 		}
-		else if (wanted || hasResults) {
+		else {
 			work(outlook.getOffersList());
 		}
-		else if (this.stale) {
+	}
+
+	private void findNothing(Outlook outlook) {
+		if (hasNews()) {
+			work(List.of());
+		}
+		else if (this.unseen != Unseen.NOTHING) {
 			step();
 		}
 		else {
 			long untilDue = (outlook.getNextMillis() != 0) ? outlook.getNextMillis() - outlook.getNowMillis()
 					: this.pauseMillis;
 			this.timer.cancel();
-			this.timer = this.loop.schedule(this::step,
-					Duration.ofMillis(Math.max(1, Math.min(untilDue, this.pauseMillis))));
+			this.timer = this.loop.schedule(this::step, Duration.ofMillis(Math.clamp(untilDue, 1, this.pauseMillis)));
 			this.pauseMillis = Signals.nextPause(this.pauseMillis);
 		}
 	}
 
-	private List<Plan> plan(List<Plan> offers) {
-		List<Plan> plans = new ArrayList<>();
-		long now = this.latest.getWallMillis()
-				+ TimeUnit.NANOSECONDS.toMillis(this.calls.nanoTime() - this.latestNanos);
-		for (Plan offer : offers) {
-			long able = TimeUnit.NANOSECONDS
-				.toMillis(this.calls.nanoTime() - this.registrar.ableSinceNanos(offer.getKey()));
-			try {
-				plans.add(new Planner(offer.getSchedule()).plan(offer, now, now - able,
-						this.monitor.maxDelay.toMillis()));
-			}
-			catch (DateTimeException | IllegalArgumentException ex) {
-				this.unplannable.add(offer.getKey());
-				this.loop.schedule(() -> this.unplannable.remove(offer.getKey()), Duration.ofMinutes(1));
-				if (this.warning.onceFor(offer.getSchedule())) {
-					logger.error("This instance cannot evaluate the schedule of {}. Cause: {}",
-							TaskKeys.describe(offer.getKey()), ex.getMessage());
-				}
-			}
-		}
-		return plans;
+	private enum State {
+
+		/** Waits for a timer, and starts a request as soon as anything happens. */
+		IDLE,
+
+		/** Waits for a response, after which it may carry on with an enqueue. */
+		REQUESTING,
+
+		/** Waits for its turn or for a retry, and declines enqueues meanwhile. */
+		HOLDING
+
+	}
+
+	/** What has happened since the last request was sent. */
+	private enum Unseen {
+
+		NOTHING,
+
+		/** A signal has arrived, or the handlers, the runs or the lease have changed. */
+		CHANGES,
+
+		/** This instance has stored a task, which no rival knows yet. */
+		OWN_TASK
+
+	}
+
+	/** When this worker may claim the tasks that it finds. */
+	private enum Turn {
+
+		NOW,
+
+		/** After a random wait, which spreads the tasks over the idle workers. */
+		AFTER_RIVALS,
+
+		/** After a pause, because the last command had no effect. */
+		AFTER_PAUSE
+
 	}
 
 }
