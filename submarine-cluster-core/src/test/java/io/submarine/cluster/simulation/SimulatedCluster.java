@@ -71,9 +71,6 @@ final class SimulatedCluster {
 	/** How long the leader pauses during its next leadership confirmation. */
 	Duration confirmationPause = Duration.ZERO;
 
-	/** Whether the leader may rest, as if it were the only server. */
-	boolean leaderMayRest;
-
 	private final SimulatedScheduler time;
 
 	private final Configure settings;

@@ -25,8 +25,6 @@ import io.submarine.cluster.internal.protocol.Connection;
 import io.submarine.cluster.internal.protocol.FeedChunk;
 import io.submarine.cluster.internal.protocol.FeedRequest;
 import io.submarine.cluster.internal.protocol.FollowerTerm;
-import io.submarine.cluster.internal.protocol.KeepAlive;
-import io.submarine.cluster.internal.protocol.KeepAliveReply;
 import io.submarine.cluster.internal.protocol.LeaderClaim;
 import io.submarine.cluster.internal.protocol.Query;
 import io.submarine.cluster.internal.protocol.Refusal;
@@ -41,7 +39,6 @@ import io.submarine.cluster.internal.protocol.StreamReceiver;
 import io.submarine.cluster.internal.server.Instrumentation;
 import io.submarine.cluster.internal.server.liveness.Liveness;
 import io.submarine.cluster.internal.server.liveness.LogClock;
-import io.submarine.cluster.internal.server.liveness.RestState;
 import io.submarine.cluster.internal.server.raft.Proposal;
 import io.submarine.cluster.internal.server.read.PendingRead;
 import io.submarine.cluster.internal.server.read.ReadIndexSource;
@@ -89,10 +86,6 @@ final class SimulatedRuntime implements ClusterService, GroupCommit.Host, Livene
 
 	private final Ticker ticker;
 
-	private final RestState rest;
-
-	long ticks;
-
 	private final ObservedFeeds feeds;
 
 	/** The log entries that this server has proposed and that have no outcome yet. */
@@ -120,30 +113,17 @@ final class SimulatedRuntime implements ClusterService, GroupCommit.Host, Livene
 		long origin = clock().nanoTime();
 		this.logClock = new LogClock(clock()::wallMillis, () -> (clock().nanoTime() - origin) / 1_000_000);
 		this.logClock.loaded(state().timeMillis(), state().wallOffsetMillis());
-		this.ticker = new Ticker(this.loop, Liveness.TICK_NANOS, RestState.MAX_TICK_NANOS);
-		this.rest = new RestState(clock(), this::tickSoon);
+		this.ticker = new Ticker(this.loop, Liveness.TICK_NANOS, Liveness.IDLE_TICK_NANOS);
 		this.reader = new StateReader(this.replica, () -> state().history(), this,
 				(retry) -> this.loop.schedule(retry, Duration.ofMillis(100)), this.loop, this.loop,
-				Duration.ofSeconds(1), this.rest::wake, clock());
+				Duration.ofSeconds(1), () -> {
+				}, clock());
 		this.feeds = new ObservedFeeds(server.scheduler, this::applyWhileSending);
 		this.commits = new GroupCommit(LIMITS, this.loop, this);
 		this.commits.setRoundTrip(this.random.nextLong(4_000_000));
 		this.liveness = new Liveness(server.address, Duration.ofSeconds(10), this.replica, this.logClock, this.reader,
-				this.ticker, this.rest, new Instrumentation(), clock(), this);
-		this.ticker.start(List.of(this.reader::tick, this::decideRest, this.liveness::tick));
-	}
-
-	private long decideRest() {
-		this.ticks++;
-		return this.rest.tick(this.cluster.leaderMayRest && this.leading && this.commits.isIdle());
-	}
-
-	boolean isResting() {
-		return this.rest.isResting();
-	}
-
-	@Nullable KeepAliveReply renewAlone(KeepAlive request) {
-		return this.liveness.renewAlone(request);
+				this.ticker, new Instrumentation(), clock(), this);
+		this.ticker.start(List.of(this.reader::tick, this.liveness::tick));
 	}
 
 	void crash() {
@@ -252,7 +232,6 @@ final class SimulatedRuntime implements ClusterService, GroupCommit.Host, Livene
 			reject.accept(otherData);
 		}
 		else if (request.hasCommand()) {
-			this.rest.wake();
 			this.commits.submit(
 					new PendingCommand(request.getCommand(), request.getTerm(), request.getFlow(),
 							deadline(request.getTimeoutMillis()),
@@ -295,7 +274,7 @@ final class SimulatedRuntime implements ClusterService, GroupCommit.Host, Livene
 
 	private void query(Query query, Consumer<CallReply.Builder> respond) {
 		CallReply.Builder result = CallReply.newBuilder()
-			.setQuery(this.liveness.withLatestHeartbeats(this.reader.query(paged(query))));
+			.setQuery(this.reader.query(paged(query)));
 		if (this.cluster.queryDelay.isZero()) {
 			respond.accept(result);
 		}

@@ -19,7 +19,6 @@ import io.submarine.cluster.internal.protocol.KeepAlive;
 import io.submarine.cluster.internal.protocol.KeepAliveBatch;
 import io.submarine.cluster.internal.protocol.KeepAliveReply;
 import io.submarine.cluster.internal.protocol.LinkException;
-import io.submarine.cluster.internal.protocol.LocalServer;
 import io.submarine.cluster.internal.protocol.Refusal;
 import io.submarine.cluster.internal.support.concurrent.BackOff;
 
@@ -101,15 +100,7 @@ final class KeepAlives {
 
 	private CompletableFuture<KeepAliveReply> add(KeepAlive.Builder request, Duration limit, Duration wait,
 			BooleanSupplier held) {
-		KeepAlive message = request.build();
-		// Batching and timeouts would wake two more threads, and a resting server needs
-		// neither.
-		LocalServer resting = this.router.restingServer();
-		KeepAliveReply reply = (resting != null) ? resting.renewWhileResting(message) : null;
-		if (reply != null) {
-			return CompletableFuture.completedFuture(reply);
-		}
-		Renewal renewal = new Renewal(this.thread, message, limit, held);
+		Renewal renewal = new Renewal(this.thread, request.build(), limit, held);
 		if (wait.isZero()) {
 			this.thread.add(renewal);
 		}

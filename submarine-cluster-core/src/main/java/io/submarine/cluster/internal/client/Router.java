@@ -9,11 +9,9 @@ import org.jspecify.annotations.Nullable;
 
 import io.submarine.cluster.ServerAddress;
 import io.submarine.cluster.internal.protocol.LinkException;
-import io.submarine.cluster.internal.protocol.LocalServer;
 import io.submarine.cluster.internal.protocol.Refusal;
 import io.submarine.cluster.internal.protocol.StatusReply;
 import io.submarine.cluster.internal.support.concurrent.BackOff;
-import io.submarine.cluster.internal.support.concurrent.Callbacks;
 
 /**
  * Tracks the two servers to which calls are routed: the leader for writes, and the
@@ -106,16 +104,6 @@ final class Router implements StatusRequests.Listener {
 
 	@Nullable ServerRoute leader() {
 		return this.leaders.leader;
-	}
-
-	/**
-	 * Returns the local server if it handles all calls and is resting, and {@code null}
-	 * otherwise.
-	 */
-	@Nullable LocalServer restingServer() {
-		ServerRoute route = leader();
-		LocalServer local = (route != null && route == readServer()) ? route.local : null;
-		return (local != null && local.isResting()) ? local : null;
 	}
 
 	/**
@@ -262,11 +250,6 @@ final class Router implements StatusRequests.Listener {
 	}
 
 	private void poll() {
-		LocalServer resting = restingServer();
-		if (resting != null) {
-			var _ = resting.endOfRest().thenRun(Callbacks.logged(this::schedulePoll));
-			return;
-		}
 		schedulePoll();
 		this.routes.closeIdle(readServer(), leader(), this.thread.nanoTime());
 		this.statusRequests.ask(this.routes.local());

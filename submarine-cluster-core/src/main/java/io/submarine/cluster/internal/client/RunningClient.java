@@ -134,11 +134,6 @@ final class RunningClient implements Router.Listener, TopicTransport {
 	}
 
 	@Override
-	public boolean isServerResting() {
-		return this.router.restingServer() != null;
-	}
-
-	@Override
 	public Set<TopicTransport.Server> servers(List<String> reported) {
 		Set<TopicTransport.Server> servers = new LinkedHashSet<>();
 		ServerRoute local = this.routes.local();

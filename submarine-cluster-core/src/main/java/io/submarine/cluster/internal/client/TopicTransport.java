@@ -19,12 +19,6 @@ public interface TopicTransport {
 	Loop loop();
 
 	/**
-	 * Returns whether the only server is the local server, and is resting.
-	 * @return {@code true} if no relay can have restarted recently
-	 */
-	boolean isServerResting();
-
-	/**
 	 * Returns the servers that must receive published messages. Must be called on the
 	 * loop.
 	 * @param reported server addresses that a relay has just reported, if any

@@ -1,14 +1,9 @@
 package io.submarine.cluster.internal.protocol;
 
-import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.CompletionStage;
-
 import org.jspecify.annotations.Nullable;
 
 import io.submarine.cluster.ClusterView;
 import io.submarine.cluster.ServerAddress;
-import io.submarine.cluster.internal.protocol.KeepAlive;
-import io.submarine.cluster.internal.protocol.KeepAliveReply;
 
 /**
  * The server that runs in this process. In addition to the calls that every server
@@ -105,36 +100,6 @@ public interface LocalServer extends ClusterService {
 	 */
 	default boolean isBehind() {
 		return false;
-	}
-
-	/**
-	 * Returns whether the server is the only server, and has been available and idle for
-	 * several seconds.
-	 * @return {@code true} if the client does not need to poll the server's status
-	 */
-	default boolean isResting() {
-		return false;
-	}
-
-	/**
-	 * Returns a stage that completes when the server stops {@linkplain #isResting
-	 * resting}, which includes a failure and a shutdown. Dependent actions must not
-	 * block.
-	 * @return the stage, which is already complete if the server is not resting
-	 */
-	default CompletionStage<Void> endOfRest() {
-		return CompletableFuture.completedStage(null);
-	}
-
-	/**
-	 * Renews leases on the calling thread if the server {@linkplain #isResting is
-	 * resting}. Never blocks.
-	 * @param request the leases and the heartbeats
-	 * @return the response, or {@code null} if nothing was renewed and the request must
-	 * be sent as a regular call
-	 */
-	default @Nullable KeepAliveReply renewWhileResting(KeepAlive request) {
-		return null;
 	}
 
 	/**

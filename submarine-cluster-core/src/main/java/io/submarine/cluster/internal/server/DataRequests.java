@@ -5,7 +5,6 @@ import java.util.Set;
 import java.util.concurrent.TimeUnit;
 import java.util.function.LongSupplier;
 import java.util.function.Supplier;
-import java.util.function.UnaryOperator;
 
 import io.submarine.cluster.internal.protocol.CallReply;
 import io.submarine.cluster.internal.protocol.CallRequest;
@@ -114,15 +113,14 @@ public record DataRequests(int maxCommandBytes, Replica replica, GroupCommit com
 	 * Runs a query once the state is recent enough.
 	 * @param claim the leader's claim if the caller gets it confirmed, and otherwise
 	 * {@code null}
-	 * @param complete adds what the state lacks to the result
 	 */
 	public void query(CallRequest request, @Nullable LeaderClaim claim, ServerStatus status,
-			LongSupplier stalenessMillis, UnaryOperator<QueryReply> complete, ReplyReceiver receiver) {
+			LongSupplier stalenessMillis, ReplyReceiver receiver) {
 		Query query = request.getQuery();
 		long begin = this.instrumentation.begin();
 		CallReply.Builder response = CallReply.newBuilder();
 		PendingRead read = new PendingRead(deadline(request.getTimeoutMillis()), () -> {
-			QueryReply reply = complete.apply(this.reader.query(query));
+			QueryReply reply = this.reader.query(query);
 			if (query.getConsistency() == Query.Consistency.LOCAL) {
 				reply = reply.toBuilder().setStalenessMillis(stalenessMillis.getAsLong()).build();
 			}

@@ -92,14 +92,10 @@ final class TopicSender {
 	private long tick() {
 		boolean lost;
 		boolean idle;
-		boolean probes;
 		synchronized (this.log) {
 			this.log.expire(this.loop.clock().nanoTime());
 			idle = this.log.isEmpty();
-			probes = !idle || !this.ticked || !this.transport.isServerResting();
-			if (probes) {
-				this.destinations.forEach((destination) -> destination.probe = true);
-			}
+			this.destinations.forEach((destination) -> destination.probe = true);
 			lost = this.ticked && this.acknowledged < this.log.droppedEnd();
 			this.ticked = true;
 		}
@@ -111,9 +107,7 @@ final class TopicSender {
 					+ "unreachable or the messages are published too quickly. Subscribers on other instances will be "
 					+ "notified of a gap. To absorb larger bursts, increase submarine.cluster.topics.buffer-size.");
 		}
-		if (probes) {
-			updateServers(List.of());
-		}
+		updateServers(List.of());
 		return idle ? IDLE_TICK : TICK;
 	}
 

@@ -328,15 +328,6 @@ public final class ClusterPort implements AutoCloseable {
 	}
 
 	/**
-	 * Returns whether event loops serve this port.
-	 * @return {@code false} before the port has started, and while a port that starts on
-	 * demand waits for its first connection
-	 */
-	public boolean hasNetworkThreads() {
-		return this.server != null;
-	}
-
-	/**
 	 * Returns connection and traffic statistics for this port.
 	 * @return the number of open connections, and the totals of rejected connections and
 	 * transferred bytes since the port was created

@@ -2,7 +2,6 @@ package io.submarine.cluster.internal.client;
 
 import java.time.Duration;
 import java.util.List;
-import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicInteger;
 
 import io.submarine.cluster.internal.protocol.Command;
@@ -52,19 +51,6 @@ class LocalServerTests {
 		assertThat(this.servers.server(1).commands).hasValue(here + 1);
 		assertThat(this.servers.server(0).commands).hasValue(elsewhere);
 		assertThat(this.servers.server(0).queries).hasValue(0);
-	}
-
-	@Test
-	void clientStopsPollingARestingServerAndResumesWhenTheRestEnds() {
-		this.servers.elect(1);
-		Calls.put(this.client, "a");
-		CompletableFuture<Void> rest = new CompletableFuture<>();
-		((ScriptedLocalServer) this.local).rest = rest;
-		Awaitility.await().until(() -> rest.getNumberOfDependents() > 0);
-		AtomicInteger polls = this.servers.server(1).statusQueries;
-		int before = polls.get();
-		rest.complete(null);
-		Awaitility.await().until(() -> polls.get() > before + 2);
 	}
 
 	@Test

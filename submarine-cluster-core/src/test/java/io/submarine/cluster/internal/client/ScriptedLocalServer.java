@@ -1,8 +1,6 @@
 package io.submarine.cluster.internal.client;
 
 import java.time.Duration;
-import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.CompletionStage;
 
 import io.submarine.cluster.ClusterStatus;
 import io.submarine.cluster.ClusterView;
@@ -12,8 +10,6 @@ import io.submarine.cluster.internal.protocol.CallRequest;
 import io.submarine.cluster.internal.protocol.Entry;
 import io.submarine.cluster.internal.protocol.FeedChunk;
 import io.submarine.cluster.internal.protocol.FeedRequest;
-import io.submarine.cluster.internal.protocol.KeepAlive;
-import io.submarine.cluster.internal.protocol.KeepAliveReply;
 import io.submarine.cluster.internal.protocol.LocalServer;
 import io.submarine.cluster.internal.protocol.Refusal;
 import io.submarine.cluster.internal.protocol.ReplyReceiver;
@@ -32,9 +28,6 @@ final class ScriptedLocalServer implements LocalServer {
 
 	/** Carries the in-process calls. Unlike a network connection, it is never closed. */
 	private final ScriptedConnection inside;
-
-	/** The server rests while this future is incomplete. */
-	volatile CompletableFuture<Void> rest = CompletableFuture.completedFuture(null);
 
 	ScriptedLocalServer(ScriptedServers servers, ScriptedServer server) {
 		this.servers = servers;
@@ -95,16 +88,6 @@ final class ScriptedLocalServer implements LocalServer {
 	}
 
 	@Override
-	public boolean isResting() {
-		return !this.rest.isDone();
-	}
-
-	@Override
-	public CompletionStage<Void> endOfRest() {
-		return this.rest;
-	}
-
-	@Override
 	public void call(CallRequest request, ReplyReceiver receiver) {
 		this.inside.call(request, receiver);
 	}
@@ -117,11 +100,6 @@ final class ScriptedLocalServer implements LocalServer {
 	@Override
 	public StreamCall feed(FeedRequest request, StreamReceiver<FeedChunk> receiver) {
 		return this.inside.feed(request, receiver);
-	}
-
-	@Override
-	public @Nullable KeepAliveReply renewWhileResting(KeepAlive request) {
-		return null;
 	}
 
 }

@@ -1,16 +1,11 @@
 package io.submarine.cluster.internal.client;
 
-import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.CompletionStage;
-
 import io.submarine.cluster.ClusterView;
 import io.submarine.cluster.ServerAddress;
 import io.submarine.cluster.internal.protocol.CallRequest;
 import io.submarine.cluster.internal.protocol.Entry;
 import io.submarine.cluster.internal.protocol.FeedChunk;
 import io.submarine.cluster.internal.protocol.FeedRequest;
-import io.submarine.cluster.internal.protocol.KeepAlive;
-import io.submarine.cluster.internal.protocol.KeepAliveReply;
 import io.submarine.cluster.internal.protocol.LocalServer;
 import io.submarine.cluster.internal.protocol.Refusal;
 import io.submarine.cluster.internal.protocol.ReplyReceiver;
@@ -102,21 +97,6 @@ public final class StateMachineServer implements LocalServer {
 	@Override
 	public StreamCall feed(FeedRequest request, StreamReceiver<FeedChunk> receiver) {
 		throw new UnsupportedOperationException();
-	}
-
-	@Override
-	public boolean isResting() {
-		return false;
-	}
-
-	@Override
-	public CompletionStage<Void> endOfRest() {
-		return CompletableFuture.completedStage(null);
-	}
-
-	@Override
-	public @Nullable KeepAliveReply renewWhileResting(KeepAlive request) {
-		return null;
 	}
 
 }

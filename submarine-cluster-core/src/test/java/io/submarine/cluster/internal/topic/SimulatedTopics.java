@@ -176,11 +176,6 @@ public final class SimulatedTopics {
 		}
 
 		@Override
-		public boolean isServerResting() {
-			return false;
-		}
-
-		@Override
 		public Set<TopicTransport.Server> servers(List<String> reported) {
 			return this.servers;
 		}

@@ -116,22 +116,6 @@ class TopicsTests {
 	}
 
 	@Test
-	void senderProbesOnlyWhileTheServerIsNotResting() {
-		TopicTransport transport = Mockito.mock(TopicTransport.class);
-		Mockito.when(transport.loop()).thenReturn(this.a.loop());
-		Mockito.when(transport.isServerResting()).thenReturn(true);
-		new TopicSender(new TopicLog(4096), transport, this.cluster.random, (expired) -> {
-		}).start();
-		this.cluster.advance(10);
-		Mockito.clearInvocations(transport);
-		this.cluster.advance(60);
-		Mockito.verify(transport, Mockito.never()).servers(List.of());
-		Mockito.when(transport.isServerResting()).thenReturn(false);
-		this.cluster.advance(5);
-		Mockito.verify(transport).servers(List.of());
-	}
-
-	@Test
 	void flushWaitsForAServerThatHasJustRecovered() {
 		TopicLog log = new TopicLog(4096);
 		TopicSender sender = new TopicSender(log, this.a, this.cluster.random, (expired) -> {

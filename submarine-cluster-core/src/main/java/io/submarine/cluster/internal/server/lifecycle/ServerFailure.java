@@ -23,11 +23,6 @@ public final class ServerFailure {
 		this.supervisor = thread;
 	}
 
-	/** Makes the supervisor run the watchdog immediately. */
-	public void wakeSupervisor() {
-		LockSupport.unpark(this.supervisor);
-	}
-
 	/**
 	 * Reports an {@link Error}, which requires a restart of the server. An error can be
 	 * thrown at any point, and neither JRaft nor the server is designed to survive that.

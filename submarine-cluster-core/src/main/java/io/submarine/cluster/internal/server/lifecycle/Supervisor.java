@@ -145,7 +145,7 @@ public final class Supervisor<S extends Supervisor.Server> {
 			if (stall == null) {
 				// Waiting for a lock during the check may have consumed the unpark permit
 				// of a failure.
-				return server.failure().hasHappened() ? 0 : server.nanosUntilStallCheck();
+				return server.failure().hasHappened() ? 0 : STALL_CHECK_NANOS;
 			}
 			server.failure().report(stall, null, false);
 		}
@@ -239,9 +239,6 @@ public final class Supervisor<S extends Supervisor.Server> {
 		 * {@code null} if there is none.
 		 */
 		@Nullable String checkForStall();
-
-		/** Returns the delay until the next call of {@link #checkForStall}. */
-		long nanosUntilStallCheck();
 
 		/**
 		 * Rejects all calls and starts closing all resources in the background.

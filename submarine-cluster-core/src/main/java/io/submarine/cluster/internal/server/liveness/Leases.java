@@ -117,16 +117,9 @@ final class Leases {
 		return this.endsSoon && this.ends != null;
 	}
 
-	/** Returns the nanoseconds until the first lease expires, or 0 during an expiry. */
-	long nanosUntilFirstEnd() {
+	int deadlineCount() {
 		Map<Long, Long> all = this.ends;
-		long first = Long.MAX_VALUE;
-		if (all != null) {
-			for (Long end : all.values()) {
-				first = Math.min(first, isEnding(end) ? 0 : end - this.time.now());
-			}
-		}
-		return first;
+		return (all != null) ? all.size() : 0;
 	}
 
 	/**

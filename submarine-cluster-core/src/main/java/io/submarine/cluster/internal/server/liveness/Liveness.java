@@ -10,10 +10,6 @@ import org.jspecify.annotations.Nullable;
 import io.submarine.cluster.ServerAddress;
 import io.submarine.cluster.internal.protocol.CallReply;
 import io.submarine.cluster.internal.protocol.CallRequest;
-import io.submarine.cluster.internal.protocol.KeepAlive;
-import io.submarine.cluster.internal.protocol.KeepAliveReply;
-import io.submarine.cluster.internal.protocol.Member;
-import io.submarine.cluster.internal.protocol.QueryReply;
 import io.submarine.cluster.internal.protocol.Refusal;
 import io.submarine.cluster.internal.protocol.ReplyReceiver;
 import io.submarine.cluster.internal.server.Instrumentation;
@@ -35,25 +31,17 @@ public final class Liveness {
 
 	/**
 	 * The maximum interval between calls to {@link #tick}, which applies while the server
-	 * is idle but not {@linkplain RestState resting}.
+	 * is idle.
 	 */
 	public static final long IDLE_TICK_NANOS = TimeUnit.MILLISECONDS.toNanos(250);
 
 	private static final long EXPIRE_NANOS = TimeUnit.MILLISECONDS.toNanos(250);
 
-	private static final long CLOCK_TOLERANCE_MILLIS = 1000;
-
 	private final ServerAddress self;
 
 	private final Host host;
 
-	private final Replica replica;
-
-	private final LogClock logClock;
-
 	private final Ticker ticker;
-
-	private final RestState rest;
 
 	private final Clock clock;
 
@@ -83,13 +71,10 @@ public final class Liveness {
 	 * Raft log
 	 */
 	public Liveness(ServerAddress self, Duration reportInterval, Replica replica, LogClock logClock, StateReader reader,
-			Ticker ticker, RestState rest, Instrumentation instrumentation, Clock clock, Host host) {
+			Ticker ticker, Instrumentation instrumentation, Clock clock, Host host) {
 		this.self = self;
 		this.host = host;
-		this.replica = replica;
-		this.logClock = logClock;
 		this.ticker = ticker;
-		this.rest = rest;
 		this.clock = clock;
 		this.expiredNanos = this.clock.nanoTime();
 		this.dispatchedNanos = this.expiredNanos - TICK_NANOS;
@@ -163,41 +148,6 @@ public final class Liveness {
 	}
 
 	/**
-	 * Handles a keep-alive request on the calling thread. The caller must have verified,
-	 * after the request was made, that this server is the leader and the only voter.
-	 * @return the response, or {@code null} if this server cannot respond as the leader
-	 */
-	public @Nullable KeepAliveReply renewAlone(KeepAlive request) {
-		if (this.host.notLeading() != null) {
-			return null;
-		}
-		this.time.raiseUpperBound(this.clock.nanoTime());
-		KeepAliveReply reply = this.heartbeats.renew(request);
-		if (this.members.hasChanged()) {
-			this.ticker.tickSoon();
-		}
-		return reply;
-	}
-
-	/**
-	 * Adds the heartbeats that a resting server has not written to the log to the result
-	 * of a query.
-	 */
-	public QueryReply withLatestHeartbeats(QueryReply reply) {
-		if (!reply.hasMembers()) {
-			return reply;
-		}
-		List<Member> latest = reply.getMembers()
-			.getMembersList()
-			.stream()
-			.map(this.members::withLatestHeartbeat)
-			.toList();
-		return reply.toBuilder()
-			.setMembers(reply.getMembers().toBuilder().clearMembers().addAllMembers(latest))
-			.build();
-	}
-
-	/**
 	 * Performs the periodic work: relays or confirms queued keep-alive requests, expires
 	 * leases and entries, and reports member changes.
 	 * @return the nanoseconds until this method must be called again
@@ -217,37 +167,12 @@ public final class Liveness {
 		long delay = IDLE_TICK_NANOS;
 		if (this.self.equals(this.host.leader())) {
 			this.entries.expire();
-			long untilExpiry = this.expiredNanos + EXPIRE_NANOS - now;
-			delay = Math.min(this.rest.isResting() ? Math.max(untilExpiry, restNanos()) : untilExpiry,
-					this.entries.nanosUntilDue());
+			delay = Math.min(this.expiredNanos + EXPIRE_NANOS - now, this.entries.nanosUntilDue());
 		}
-		this.members.setResting(this.rest.isResting() && !hasSystemClockMoved());
 		this.members.tick();
 		delay = (requests || this.leases.endsSoon()) ? 0 : Math.min(delay, this.members.nanosUntilDue());
 		this.time.expectTickAfter(delay);
 		return delay;
-	}
-
-	/**
-	 * Returns whether the system clock has been adjusted since the last log entry. A
-	 * member report must then record the new offset. Otherwise, {@link LogClock} would
-	 * mistake the adjustment for downtime after a crash or a restore, and entries would
-	 * expire early or late.
-	 */
-	private boolean hasSystemClockMoved() {
-		long offset = this.clock.wallMillis() - this.logClock.getAsLong();
-		return Math.abs(offset - this.replica.state().wallOffsetMillis()) > CLOCK_TOLERANCE_MILLIS;
-	}
-
-	/**
-	 * Returns how long a resting server may sleep. A pause of the process cannot be
-	 * detected during that time, so the server sleeps for only half of the time that any
-	 * lease or member has left. After a pause of any length, the holder still has the
-	 * other half for its renewal.
-	 */
-	private long restNanos() {
-		return Math.min(RestState.MAX_TICK_NANOS,
-				Math.min(this.leases.nanosUntilFirstEnd(), this.members.updateNextSuspect()) / 2);
 	}
 
 	/**

@@ -34,10 +34,6 @@ import org.jspecify.annotations.Nullable;
  * the growth of the log does not depend on the number of members. This class never
  * removes a member, which only happens when the member's lease ends.
  * <p>
- * A resting server with only one member writes no periodic reports, because it has no
- * other server to inform. Readers get that member's heartbeat from
- * {@link #withLatestHeartbeat}.
- * <p>
  * Heartbeats can arrive on any thread, a single thread calls {@link #tick}, and the state
  * machine thread reports leadership changes. A heartbeat from an earlier incarnation of a
  * member (one with a different lease) is ignored, and a late heartbeat does not restore a
@@ -81,14 +77,6 @@ final class MemberTracker {
 	 * The earliest running time at which another member can become suspect.
 	 */
 	private long nextSuspectAt;
-
-	/** The revision at which the last periodic report was due. */
-	private long reportedRevision = -1;
-
-	private boolean suspended;
-
-	/** The key of the member whose periodic reports have been suspended at some point. */
-	private volatile @Nullable String unreportedKey;
 
 	/**
 	 * Whether the next tick must look for members to report, because members were added
@@ -169,10 +157,9 @@ final class MemberTracker {
 			return;
 		}
 		long now = this.time.now();
-		boolean due = !this.suspended && now - this.reportedAt >= this.intervalNanos;
+		boolean due = now - this.reportedAt >= this.intervalNanos;
 		if (due) {
 			this.reportedAt = now;
-			this.reportedRevision = this.state.get().revision();
 			addMissing();
 		}
 		if (this.changed || now >= this.nextSuspectAt) {
@@ -190,56 +177,7 @@ final class MemberTracker {
 		}
 		long now = this.time.now();
 		return (this.reportInFlight || this.changed) ? 0 : Math.min(this.nextSuspectAt - now,
-				this.suspended ? Long.MAX_VALUE : this.intervalNanos - (now - this.reportedAt));
-	}
-
-	/**
-	 * Suspends or resumes the periodic reports. After a write, one more report is needed
-	 * to find a new member that sends no heartbeats. Must be called by the thread that
-	 * calls {@link #tick}.
-	 */
-	void setResting(boolean resting) {
-		this.suspended = resting && this.members.size() <= 1 && this.reportedRevision == this.state.get().revision();
-		if (this.suspended) {
-			this.members.keySet().forEach((key) -> this.unreportedKey = key);
-		}
-	}
-
-	/**
-	 * Adds the heartbeat and the resource usage that suspended reports have left out of
-	 * the replicated state. The member's state is not changed, because it must match the
-	 * change feed.
-	 */
-	Member withLatestHeartbeat(Member member) {
-		String key = member.getEntry().getKey();
-		Tracked known = key.equals(this.unreportedKey) ? this.members.get(key) : null;
-		if (known == null || !known.heartbeat || known.lease() != member.getEntry().getLeaseId()) {
-			return member;
-		}
-		return member.toBuilder().setStatus(known.status.toBuilder().setState(member.getStatus().getState())).build();
-	}
-
-	/**
-	 * Returns whether a heartbeat has changed something that the next tick must report.
-	 */
-	boolean hasChanged() {
-		return this.changed;
-	}
-
-	/**
-	 * Brings {@link #nextSuspectAt} up to date with the latest heartbeats, and returns
-	 * the nanoseconds until that time. Must be called by the thread that calls
-	 * {@link #tick}.
-	 */
-	long updateNextSuspect() {
-		long first = Long.MAX_VALUE;
-		for (Tracked member : this.members.values()) {
-			if (member.state != MemberState.MEMBER_STATE_SUSPECT || member.stateAt(this.time.now()) != member.state) {
-				first = Math.min(first, member.at + member.timeout);
-			}
-		}
-		this.nextSuspectAt = first;
-		return first - this.time.now();
+				this.intervalNanos - (now - this.reportedAt));
 	}
 
 	/**

@@ -15,8 +15,7 @@
  * <p>
  * Heartbeats can arrive on any thread, and the state machine thread reports leadership
  * changes. A single timer thread calls {@code tick}. An incoming heartbeat triggers a
- * tick immediately, but ticks are at least 50 ms apart. {@code RestState} lets an idle
- * single instance sleep until the next deadline.
+ * tick immediately, but ticks are at least 50 ms apart.
  * <p>
  * A heartbeat only updates the leader's memory, whereas lease expirations and member
  * reports are replicated through the Raft log. A failed command is retried at a later

@@ -453,15 +453,6 @@ public final class RaftNode implements ReadIndexSource, NodeAccess {
 	}
 
 	/**
-	 * Returns whether this node is the leader and the only voter. A result of
-	 * {@code true} gives the same guarantee as {@link #confirmLeadership}.
-	 */
-	public boolean leadsAlone() {
-		long term = this.node.termAsOnlyVoter();
-		return term != 0 && term == this.startedTerm;
-	}
-
-	/**
 	 * Asks a majority of voters to confirm that this node is still the leader at some
 	 * point after this call.
 	 * @param onIndex called exactly once, with {@link #FAILED} if the confirmation fails

@@ -31,32 +31,29 @@ record PeriodicChecks(ServerParts parts, LockTrustFile lockTrust, StateChecksums
 
 	private static final long DISK_CHECK_NANOS = TimeUnit.MILLISECONDS.toNanos(250);
 
-	private static final long RESTING_UPKEEP_NANOS = TimeUnit.SECONDS.toNanos(30);
-
 	void start() {
 		this.parts.usage().update();
 		AtomicBoolean diskCheckQueued = new AtomicBoolean();
 		this.parts.ticker()
 			.start(List.of(this.parts.reader()::tick, this::tick, this.parts.voters()::tick,
-					() -> this.parts.rest().tick(mayRest()), this.parts.liveness()::tick,
-					every(DISK_CHECK_NANOS, 2 * SECOND_NANOS,
+					this.parts.liveness()::tick,
+					every(DISK_CHECK_NANOS,
 							() -> this.parts.threads().disk().scheduleOnce(diskCheckQueued, this::checkDisk, 0)),
-					every(SECOND_NANOS, SECOND_NANOS, this.parts.relay()::expire),
-					every(SECOND_NANOS, RESTING_UPKEEP_NANOS, this::upkeep)));
+					every(SECOND_NANOS, this.parts.relay()::expire),
+					every(SECOND_NANOS, this::upkeep)));
 	}
 
 	/**
 	 * Returns a check for a task that has no exact deadline. The task runs during ticks
 	 * that take place anyway, so it never wakes the timer thread.
-	 * @param nanos the average interval while the server is awake
-	 * @param restingNanos the minimum interval while the server is resting
+	 * @param nanos the average interval
 	 */
-	private LongSupplier every(long nanos, long restingNanos, Runnable task) {
+	private static LongSupplier every(long nanos, Runnable task) {
 		AtomicLong lastNanos = new AtomicLong(Clock.SYSTEM.nanoTime() - nanos);
 		return () -> {
 			long now = Clock.SYSTEM.nanoTime();
 			long elapsed = now - lastNanos.get();
-			if (elapsed >= (this.parts.rest().isResting() ? restingNanos : nanos)) {
+			if (elapsed >= nanos) {
 				// Keep the average rate, because some tasks measure time by counting
 				// their runs.
 				lastNanos.set(now - Math.min(elapsed - nanos, nanos / 4));
@@ -103,18 +100,7 @@ record PeriodicChecks(ServerParts parts, LockTrustFile lockTrust, StateChecksums
 		boolean settled = now.status() == ClusterStatus.AVAILABLE && now.leader() != null
 				&& this.parts.reports().allHaveDiskSpace()
 				&& !(now.leading() && this.parts.transfer().avoidsLeadership());
-		if (!settled) {
-			this.parts.rest().wake();
-		}
 		return settled ? Long.MAX_VALUE : 0;
-	}
-
-	/**
-	 * Returns whether this server has nothing to monitor.
-	 */
-	private boolean mayRest() {
-		return this.parts.settings().peers().size() == 1 && this.parts.node().leadsAlone()
-				&& this.parts.commits().isIdle() && !this.parts.snapshots().isLogFull();
 	}
 
 	/**

@@ -29,7 +29,6 @@ import io.submarine.cluster.internal.server.DataRequests;
 import io.submarine.cluster.internal.server.ServerStatus;
 import io.submarine.cluster.internal.server.lifecycle.ServerFailure;
 import io.submarine.cluster.internal.server.liveness.Liveness;
-import io.submarine.cluster.internal.server.liveness.RestState;
 import io.submarine.cluster.internal.server.raft.RaftNode;
 import io.submarine.cluster.internal.server.read.Replica;
 import io.submarine.cluster.internal.server.read.TopicRelay;
@@ -43,7 +42,7 @@ import io.submarine.cluster.internal.server.write.GroupCommit;
  * server that handles it. This class is thread-safe.
  */
 record RequestHandler(ServerSettings settings, DataRequests data, StatusTracker status, ServerFailure failure,
-		RestState rest, VoterDriver voters, ServerReports reports, Replica replica, GroupCommit commits,
+		VoterDriver voters, ServerReports reports, Replica replica, GroupCommit commits,
 		SnapshotPolicy snapshots, Liveness liveness, TopicRelay relay, RaftNode node) {
 
 	static final Refusal NO_RELAY = RequestRefusals
@@ -91,15 +90,10 @@ record RequestHandler(ServerSettings settings, DataRequests data, StatusTracker 
 	}
 
 	private void dispatch(CallRequest request, boolean local, ReplyReceiver receiver) {
-		// Remote callers depend on the network threads, which the watchdog must then
-		// monitor.
-		if (request.hasCommand() || !local) {
-			this.rest.wake();
-		}
 		switch (request.getRequestCase()) {
 			case COMMAND -> submit(request, receiver);
 			case QUERY -> this.data.query(request, claim(request), this.status.now(), this.status::stalenessMillis,
-					this.liveness::withLatestHeartbeats, receiver);
+					receiver);
 			case TERM_QUERY -> stateTerm(request, receiver);
 			case KEEP_ALIVE -> keepAlive(request, receiver);
 			case TOPIC_PUBLISH -> publish(request, local, receiver);

@@ -14,7 +14,6 @@ import io.submarine.cluster.ServerAddress;
 import io.submarine.cluster.internal.protocol.Command;
 import io.submarine.cluster.internal.protocol.LeaseExpire;
 import io.submarine.cluster.internal.protocol.ServerReport;
-import io.submarine.cluster.internal.server.liveness.RestState;
 import io.submarine.cluster.internal.server.raft.RaftNode;
 import io.submarine.cluster.internal.server.raft.Replicators;
 import io.submarine.cluster.internal.server.read.Replica;
@@ -22,16 +21,13 @@ import io.submarine.cluster.internal.server.storage.DataDirectory;
 import io.submarine.cluster.internal.server.voters.ServerReports;
 import io.submarine.cluster.internal.server.write.GroupCommit;
 import io.submarine.cluster.internal.support.concurrent.Clock;
-import io.submarine.cluster.internal.support.concurrent.Ticker;
-import io.submarine.cluster.internal.transport.ClusterPort;
 import io.submarine.cluster.internal.transport.raft.PeerIds;
 
 /**
  * Gives the {@link Watchdog} access to the other components of the server.
  */
 record RuntimeWatchdogHost(RaftNode node, Replicators replicators, DataDirectory directory, Replica replica,
-		ServerReports reports, StatusTracker status, GroupCommit commits, Supplier<@Nullable Thread> applyThread,
-		Ticker ticker, RestState rest, ClusterPort port) implements Watchdog.Host {
+		ServerReports reports, StatusTracker status, GroupCommit commits, Supplier<@Nullable Thread> applyThread) implements Watchdog.Host {
 
 	@Override
 	public Watchdog.Progress progress() {
@@ -97,17 +93,6 @@ record RuntimeWatchdogHost(RaftNode node, Replicators replicators, DataDirectory
 	public long cpuNanos(Thread thread) {
 		ThreadMXBean threads = ManagementFactory.getThreadMXBean();
 		return threads.isThreadCpuTimeSupported() ? threads.getThreadCpuTime(thread.threadId()) : 0;
-	}
-
-	@Override
-	public boolean isTickOverdue() {
-		return this.ticker.overdueNanos() > Watchdog.PERIOD_NANOS;
-	}
-
-	@Override
-	public boolean isResting() {
-		// A call that is stuck behind a hanging network thread could not end the rest.
-		return this.rest.isResting() && !this.port.hasNetworkThreads();
 	}
 
 }

@@ -27,7 +27,6 @@ import io.submarine.cluster.internal.server.lifecycle.ServerFailure;
 import io.submarine.cluster.internal.server.lifecycle.ServerLifecycle;
 import io.submarine.cluster.internal.server.liveness.Liveness;
 import io.submarine.cluster.internal.server.liveness.LogClock;
-import io.submarine.cluster.internal.server.liveness.RestState;
 import io.submarine.cluster.internal.server.raft.CommitNotifier;
 import io.submarine.cluster.internal.server.raft.LeadershipTransfer;
 import io.submarine.cluster.internal.server.raft.PeerMonitor;
@@ -120,10 +119,9 @@ final class ServerAssembly {
 		TransportSettings transport = context.transport();
 		Instrumentation instrumentation = context.instrumentation();
 		ServerFailure failure = new ServerFailure();
-		RestState rest = new RestState(Clock.SYSTEM, this::restEnded);
 		Threads threads = Threads.create(settings.cluster() + "@" + settings.self(), failure::report);
 		open.push(threads::close);
-		Ticker ticker = new Ticker(threads.timer(), Liveness.TICK_NANOS, RestState.MAX_TICK_NANOS);
+		Ticker ticker = new Ticker(threads.timer(), Liveness.TICK_NANOS, Liveness.IDLE_TICK_NANOS);
 
 		ClusterPort port = new ClusterPort(settings.cluster(), bind, transport);
 		open.push(port::close);
@@ -188,7 +186,7 @@ final class ServerAssembly {
 		raft.serveCommitNotices(node::commitNoticed);
 		GroupCommit commits = new GroupCommit(settings.writes(), threads.timer(),
 				new RuntimeCommitHost(node, status, replica, clock, followers, instrumentation));
-		Liveness liveness = new Liveness(address, settings.reportInterval(), replica, clock, reader, ticker, rest,
+		Liveness liveness = new Liveness(address, settings.reportInterval(), replica, clock, reader, ticker,
 				instrumentation, Clock.SYSTEM, new RuntimeLivenessHost(status, commits, raft));
 		TopicRelay relay = new TopicRelay(settings.topicBufferBytes(), Scheduler.SYSTEM, threads.streams());
 		SnapshotPolicy snapshots = new SnapshotPolicy(settings.snapshots(), snapshotFiles::bytes, directory::logBytes,
@@ -211,12 +209,12 @@ final class ServerAssembly {
 				- Math.toIntExact(settings.writes().maxBatchBytes());
 		RequestHandler requests = new RequestHandler(settings,
 				new DataRequests(maxCommandBytes, replica, commits, reader, instrumentation, Clock.SYSTEM), status,
-				failure, rest, voters, reports, replica, commits, snapshots, liveness, relay, node);
+				failure, voters, reports, replica, commits, snapshots, liveness, relay, node);
 		Watchdog watchdog = new Watchdog(settings,
 				new RuntimeWatchdogHost(node, replicators, directory, replica, reports, status, commits,
-						this::stateMachineThread, ticker, rest, port),
+						this::stateMachineThread),
 				Clock.SYSTEM, threads.timer(), port.threads(), threads.background());
-		this.parts = new ServerParts(settings, address, threads, ticker, failure, rest, port, raft, directory,
+		this.parts = new ServerParts(settings, address, threads, ticker, failure, port, raft, directory,
 				new DiskUsage(directory), snapshotFiles, initialState, replica, reports, node, replicators, reader,
 				relay, status, commits, liveness, snapshots, transfer, voters,
 				new VoterReporter(voters, node, host, host, reports),
@@ -290,7 +288,6 @@ final class ServerAssembly {
 	}
 
 	private void readWaits() {
-		this.parts.rest().wake();
 		this.parts.hurry();
 	}
 
@@ -335,7 +332,6 @@ final class ServerAssembly {
 	 * failed node does not cause an endless wait.
 	 */
 	private void snapshot(Closure done, int checks) {
-		this.parts.rest().wake();
 		boolean waits = checks > 0 && this.parts.node().lastApplied() < this.parts.replica().appliedIndex()
 				&& !this.parts.threads()
 					.timer()

@@ -1,8 +1,6 @@
 package io.submarine.cluster.internal.server.replicated;
 
 import java.util.Objects;
-import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.CompletionStage;
 
 import org.jspecify.annotations.Nullable;
 
@@ -13,8 +11,6 @@ import io.submarine.cluster.internal.protocol.CommandText;
 import io.submarine.cluster.internal.protocol.Entry;
 import io.submarine.cluster.internal.protocol.FeedChunk;
 import io.submarine.cluster.internal.protocol.FeedRequest;
-import io.submarine.cluster.internal.protocol.KeepAlive;
-import io.submarine.cluster.internal.protocol.KeepAliveReply;
 import io.submarine.cluster.internal.protocol.LinkException;
 import io.submarine.cluster.internal.protocol.LocalServer;
 import io.submarine.cluster.internal.protocol.Refusal;
@@ -99,28 +95,6 @@ record ServerCalls(ServerContext context, ServerLifecycle<ServerRuntime> lifecyc
 		ServerParts present = parts();
 		return (present != null) ? present.status().view()
 				: Objects.requireNonNull(this.context.viewWithoutRuntime().get());
-	}
-
-	@Override
-	public boolean isResting() {
-		return resting() != null;
-	}
-
-	@Override
-	public CompletionStage<Void> endOfRest() {
-		ServerParts present = resting();
-		return (present != null) ? present.rest().end() : CompletableFuture.completedStage(null);
-	}
-
-	private @Nullable ServerParts resting() {
-		ServerParts present = parts();
-		return (present != null && present.isResting()) ? present : null;
-	}
-
-	@Override
-	public @Nullable KeepAliveReply renewWhileResting(KeepAlive request) {
-		ServerParts present = resting();
-		return (present != null) ? present.renewAlone(request) : null;
 	}
 
 	@Override

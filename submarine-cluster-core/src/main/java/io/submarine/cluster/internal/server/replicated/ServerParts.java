@@ -4,19 +4,13 @@ import java.io.InputStream;
 import java.util.List;
 import java.util.function.Consumer;
 
-import org.jspecify.annotations.Nullable;
-
-import io.submarine.cluster.ClusterStatus;
 import io.submarine.cluster.ServerAddress;
-import io.submarine.cluster.internal.protocol.KeepAlive;
-import io.submarine.cluster.internal.protocol.KeepAliveReply;
 import io.submarine.cluster.internal.protocol.Refusal;
 import io.submarine.cluster.internal.server.Backup;
 import io.submarine.cluster.internal.server.InitialState;
 import io.submarine.cluster.internal.server.StateView;
 import io.submarine.cluster.internal.server.lifecycle.ServerFailure;
 import io.submarine.cluster.internal.server.liveness.Liveness;
-import io.submarine.cluster.internal.server.liveness.RestState;
 import io.submarine.cluster.internal.server.raft.LeadershipTransfer;
 import io.submarine.cluster.internal.server.raft.RaftNode;
 import io.submarine.cluster.internal.server.raft.Replicators;
@@ -45,7 +39,7 @@ import io.submarine.cluster.internal.transport.raft.RaftTransport;
  * this record. The components themselves receive just the collaborators that they need.
  */
 record ServerParts(ServerSettings settings, ServerAddress address, Threads threads, Ticker ticker,
-		ServerFailure failure, RestState rest, ClusterPort port, RaftTransport raft, DataDirectory directory,
+		ServerFailure failure, ClusterPort port, RaftTransport raft, DataDirectory directory,
 		DiskUsage usage, SnapshotFiles snapshotFiles, InitialState initialState, Replica replica, ServerReports reports,
 		RaftNode node, Replicators replicators, StateReader reader, TopicRelay relay, StatusTracker status,
 		GroupCommit commits, Liveness liveness, SnapshotPolicy snapshots, LeadershipTransfer transfer,
@@ -79,19 +73,6 @@ record ServerParts(ServerSettings settings, ServerAddress address, Threads threa
 	void avoidLeadership(boolean avoid) {
 		this.transfer.avoidLeadership(avoid);
 		this.ticker.tickSoon();
-	}
-
-	boolean isResting() {
-		return this.rest.isResting() && !this.failure.hasHappened()
-				&& this.status.now().status() == ClusterStatus.AVAILABLE;
-	}
-
-	/**
-	 * Renews leases on the calling thread, or returns {@code null} unless this server is
-	 * the leader and the only voter.
-	 */
-	@Nullable KeepAliveReply renewAlone(KeepAlive request) {
-		return this.node.leadsAlone() ? this.liveness.renewAlone(request) : null;
 	}
 
 	/** Changes the files of this server after it has stopped. */

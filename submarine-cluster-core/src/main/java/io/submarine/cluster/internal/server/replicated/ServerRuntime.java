@@ -97,11 +97,6 @@ final class ServerRuntime implements Supervisor.Server {
 	}
 
 	@Override
-	public long nanosUntilStallCheck() {
-		return this.parts.watchdog().nanosUntilCheck();
-	}
-
-	@Override
 	public void restartFailed(String detail) {
 		this.parts.status().failed(detail);
 	}
@@ -170,8 +165,6 @@ final class ServerRuntime implements Supervisor.Server {
 				closeAll(this.open);
 			});
 			this.closing = thread;
-			// The local client polls the server's status only while the server is awake.
-			this.parts.rest().wake();
 		}
 		return thread;
 	}

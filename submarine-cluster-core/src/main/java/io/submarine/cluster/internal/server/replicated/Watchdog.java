@@ -5,7 +5,6 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
-import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.atomic.AtomicReference;
 
@@ -35,11 +34,6 @@ import io.submarine.cluster.internal.support.concurrent.Loggers;
  * Progress is sampled on the server's timer thread, because sampling can hang as well.
  * {@link #check} evaluates the latest sample, and must always be called by the same
  * thread.
- * <p>
- * While the server is resting, the watchdog sleeps after each sample that shows no
- * problem. New work wakes the watchdog, and so does an overdue tick, because nothing
- * expires while the timer thread hangs. The watchdog does not sleep while the cluster
- * port has network threads.
  */
 final class Watchdog {
 
@@ -47,12 +41,6 @@ final class Watchdog {
 	 * The interval at which {@link #check} must be called.
 	 */
 	static final long PERIOD_NANOS = Supervisor.STALL_CHECK_NANOS;
-
-	/** The interval at which a sleeping watchdog looks for an overdue tick. */
-	static final long REST_NANOS = TimeUnit.SECONDS.toNanos(3);
-
-	/** The time between two samples of a resting server. */
-	private static final long REST_SAMPLE_NANOS = TimeUnit.SECONDS.toNanos(30);
 
 	/**
 	 * The number of stall timeouts for which slow work may continue without visible
@@ -106,8 +94,6 @@ final class Watchdog {
 
 	private final StallTimer sinceLeaderRequest = new StallTimer();
 
-	private final AtomicBoolean asleep = new AtomicBoolean();
-
 	private long checkedNanos;
 
 	private boolean warned;
@@ -149,10 +135,6 @@ final class Watchdog {
 	 */
 	@Nullable String check() {
 		long now = this.clock.nanoTime();
-		if (this.asleep.get() && now - this.checkedNanos < REST_SAMPLE_NANOS && !this.host.isTickOverdue()) {
-			return null;
-		}
-		this.asleep.set(false);
 		boolean late = now - this.checkedNanos > PERIOD_NANOS + PERIOD_NANOS / 2;
 		this.checkedNanos = now;
 		long elapsed = late ? PERIOD_NANOS / LATE_DISCOUNT : PERIOD_NANOS;
@@ -171,9 +153,6 @@ final class Watchdog {
 		}
 		if (progress != null) {
 			reportDisks(progress);
-			if (trySleep(progress)) {
-				return null;
-			}
 		}
 		boolean probe = progress != null && progress.leader() != null && progress.last() == progress.committed()
 				&& (isDiskStalled() || progress.leader().stalledFollowers() > 0);
@@ -181,33 +160,6 @@ final class Watchdog {
 		boolean pingBackground = this.background.part.stall.nanos() >= this.timeoutNanos;
 		this.timer.thread.execute(() -> takeSample(probe, pingBackground));
 		return null;
-	}
-
-	private boolean trySleep(Progress now) {
-		// The background thread is pinged only once its stall time has reached the
-		// timeout.
-		if (this.host.isResting() && now.applied() >= now.last() && !now.locked() && this.parts.stream()
-			.allMatch((part) -> part.stall.nanos() < ((part == this.background.part) ? this.timeoutNanos : 1))) {
-			this.asleep.set(true);
-			// The server may have woken up before the flag was set.
-			if (!this.host.isResting()) {
-				this.asleep.set(false);
-			}
-		}
-		return this.asleep.get();
-	}
-
-	/** Returns the delay until the next call of {@link #check}. */
-	long nanosUntilCheck() {
-		return this.asleep.get() ? REST_NANOS : PERIOD_NANOS;
-	}
-
-	/**
-	 * Ends the sleep after the server has stopped resting. May be called on any thread.
-	 * @return whether the watchdog was asleep, in which case {@link #check} must run now
-	 */
-	boolean wake() {
-		return this.asleep.getAndSet(false);
 	}
 
 	private void takeSample(boolean probe, boolean pingBackground) {
@@ -422,17 +374,6 @@ final class Watchdog {
 		 * Samples the server's progress. Called on the timer thread.
 		 */
 		Progress progress();
-
-		/**
-		 * Returns whether the server is resting and has no network threads. Must not
-		 * block.
-		 */
-		boolean isResting();
-
-		/**
-		 * Returns whether the timer thread has missed a tick. Must not block.
-		 */
-		boolean isTickOverdue();
 
 		/**
 		 * Proposes a log entry that changes nothing. Called on the timer thread.

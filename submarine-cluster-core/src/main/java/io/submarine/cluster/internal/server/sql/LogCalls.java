@@ -3,7 +3,6 @@ package io.submarine.cluster.internal.server.sql;
 import java.util.Objects;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
-import java.util.function.UnaryOperator;
 import java.util.stream.LongStream;
 
 import org.jspecify.annotations.Nullable;
@@ -100,7 +99,7 @@ record LogCalls(LogLifecycle lifecycle, LogStatus status, Identity identity) imp
 		if (!query.getAwaitDeletion().isEmpty() || query.getMinRevision() > runtime.replica.state().revision()) {
 			runtime.poller.hurry();
 		}
-		runtime.requests.query(request, null, this.status.now(), this::stalenessMillis, UnaryOperator.identity(),
+		runtime.requests.query(request, null, this.status.now(), this::stalenessMillis,
 				receiver);
 	}
 

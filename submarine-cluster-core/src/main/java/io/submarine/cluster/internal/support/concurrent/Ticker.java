@@ -42,9 +42,6 @@ public final class Ticker {
 	@GuardedBy("this")
 	private long endedNanos;
 
-	@GuardedBy("this")
-	private long dueNanos;
-
 	/**
 	 * The sequence number of the next tick. A scheduled tick with a different number has
 	 * been superseded and does nothing.
@@ -101,16 +98,7 @@ public final class Ticker {
 		}
 	}
 
-	/**
-	 * Returns for how long a tick has been due without finishing, or 0 if no tick is due.
-	 * The ticker must have been started.
-	 */
-	public synchronized long overdueNanos() {
-		return Math.max(0, this.loop.clock().nanoTime() - this.dueNanos);
-	}
-
 	private synchronized void schedule(long nanos) {
-		this.dueNanos = this.loop.clock().nanoTime() + nanos;
 		long number = ++this.next;
 		this.extension.timerScheduled(nanos);
 		this.scheduled.cancel();

@@ -126,11 +126,6 @@ class ServerLifecycleTests implements ServerLifecycle.Host<ServerLifecycleTests.
 		}
 
 		@Override
-		public long nanosUntilStallCheck() {
-			return Supervisor.STALL_CHECK_NANOS;
-		}
-
-		@Override
 		public void takeOutOfService(String detail) {
 		}
 

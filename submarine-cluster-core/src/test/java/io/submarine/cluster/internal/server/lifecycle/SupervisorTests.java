@@ -168,11 +168,6 @@ class SupervisorTests {
 		}
 
 		@Override
-		public long nanosUntilStallCheck() {
-			return Supervisor.STALL_CHECK_NANOS;
-		}
-
-		@Override
 		public void takeOutOfService(String reason) {
 			this.detail = reason;
 		}

@@ -1,6 +1,5 @@
 package io.submarine.cluster.internal.server.liveness;
 
-import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
@@ -240,7 +239,7 @@ class LeasesTests {
 			apply(Command.newBuilder().setLeaseRevoke(LeaseRevoke.newBuilder().setLeaseId(id)).build());
 		}
 		pass(TTL_MILLIS / 10);
-		assertThat(Duration.ofNanos(this.leases.nanosUntilFirstEnd()).toMillis()).isGreaterThan(TTL_MILLIS / 2);
+		assertThat(this.leases.deadlineCount()).isOne();
 		pass(2 * TTL_MILLIS);
 		assertThat(this.expired).containsExactly(remaining);
 	}

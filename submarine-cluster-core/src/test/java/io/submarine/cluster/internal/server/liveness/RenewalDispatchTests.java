@@ -29,7 +29,7 @@ class RenewalDispatchTests {
 		StateReader reader = mock();
 		given(host.leader()).willReturn(self);
 		Replica replica = new Replica(ClusterState.empty("test", DefaultLimits.limits()));
-		Liveness liveness = new Liveness(self, Duration.ofSeconds(1), replica, mock(), reader, mock(), mock(),
+		Liveness liveness = new Liveness(self, Duration.ofSeconds(1), replica, mock(), reader, mock(),
 				new Instrumentation(), new SimulatedScheduler(), host);
 		for (int lease = 1; lease <= 10; lease++) {
 			liveness.take(CallRequest.newBuilder().setKeepAlive(KeepAlive.newBuilder().addLeaseIds(lease)).build(),

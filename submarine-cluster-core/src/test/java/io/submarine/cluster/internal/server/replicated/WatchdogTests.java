@@ -58,51 +58,6 @@ class WatchdogTests {
 		assertThat(run(20)).isNull();
 	}
 
-	private void restUntilTheWatchdogSleeps() {
-		this.server.resting = true;
-		while (this.watchdog.nanosUntilCheck() != Watchdog.REST_NANOS) {
-			assertThat(this.clock.elapsed()).isLessThan(Duration.ofSeconds(23));
-			this.clock.advance(this.checkInterval);
-			assertThat(this.watchdog.check()).isNull();
-		}
-	}
-
-	@Test
-	void overdueTickWakesTheWatchdogOfARestingServer() {
-		restUntilTheWatchdogSleeps();
-		this.clock.advance(Duration.ofNanos(Watchdog.REST_NANOS));
-		assertThat(this.watchdog.check()).isNull();
-		assertThat(this.watchdog.nanosUntilCheck()).isEqualTo(Watchdog.REST_NANOS);
-		this.timer.hangs = true;
-		this.server.tickOverdue = true;
-		this.clock.advance(Duration.ofNanos(Watchdog.REST_NANOS));
-		assertThat(this.watchdog.check()).isNull();
-		assertThat(this.watchdog.nanosUntilCheck()).isEqualTo(Watchdog.PERIOD_NANOS);
-		assertThat(run(6)).contains("timer thread");
-	}
-
-	@Test
-	void watchdogOfARestingServerSleepsUntilWorkArrives() {
-		restUntilTheWatchdogSleeps();
-		this.clock.advance(Duration.ofSeconds(20));
-		this.server.resting = false;
-		this.server.locked = true;
-		assertThat(this.watchdog.wake()).isTrue();
-		assertThat(this.watchdog.wake()).isFalse();
-		assertThat(this.watchdog.check()).isNull();
-		assertThat(run(4)).isNull();
-		assertThat(run(1)).contains("the Raft node has been blocked");
-	}
-
-	@Test
-	void watchdogOfARestingServerStaysAwakeWhileAThreadDoesNotRespond() {
-		this.network.hangs = true;
-		assertThat(run(1)).isNull();
-		this.server.resting = true;
-		this.beforeEachCheck = () -> assertThat(this.watchdog.nanosUntilCheck()).isEqualTo(Watchdog.PERIOD_NANOS);
-		assertThat(run(5)).contains("a network thread");
-	}
-
 	@ParameterizedTest
 	@ValueSource(booleans = { true, false })
 	void serverStaysInServiceWhileAllDisksAreStalled(boolean leader) {
@@ -375,8 +330,6 @@ class WatchdogTests {
 
 		private boolean locked;
 
-		private boolean resting;
-
 		private boolean writingVote;
 
 		private boolean canReplicate = true;
@@ -386,18 +339,6 @@ class WatchdogTests {
 		private long cpuNanos;
 
 		private @Nullable String rejection;
-
-		private boolean tickOverdue;
-
-		@Override
-		public boolean isTickOverdue() {
-			return this.tickOverdue;
-		}
-
-		@Override
-		public boolean isResting() {
-			return this.resting;
-		}
 
 		void commitAll() {
 			this.committed = this.last;

@@ -54,21 +54,6 @@ class TickerTests {
 	}
 
 	@Test
-	void tickIsOverdueUntilItHasFinished() {
-		List<Long> overdue = new ArrayList<>();
-		start(() -> {
-			if (now() == 250) {
-				passUntil(1_000);
-			}
-			overdue.add(this.ticker.overdueNanos());
-			return IDLE;
-		});
-		passUntil(1_100);
-		assertThat(overdue).containsExactly(0L, 750L);
-		assertThat(this.ticker.overdueNanos()).isZero();
-	}
-
-	@Test
 	void requestDuringATickIsNotLost() {
 		start(() -> {
 			if (now() == 0) {
