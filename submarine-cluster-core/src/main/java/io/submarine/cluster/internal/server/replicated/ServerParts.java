@@ -50,6 +50,15 @@ record ServerParts(ServerSettings settings, ServerAddress address, Threads threa
 		return this.replica.state();
 	}
 
+	/**
+	 * Returns the history ID. The state of a new cluster gets the ID of the data set with
+	 * its first command.
+	 */
+	long history() {
+		long applied = state().history();
+		return (applied != 0) ? applied : this.voters.dataSet();
+	}
+
 	ServerStats stats() {
 		ClusterState state = state();
 		return new ServerStats(this.node.lastIndex(), this.node.lastCommitted(), this.node.lastApplied(),
