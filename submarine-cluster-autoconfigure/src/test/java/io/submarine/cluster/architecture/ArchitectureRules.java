@@ -286,7 +286,7 @@ final class ArchitectureRules {
 			.haveNameMatching("warned.*|logged|reported|.*(Warned|Logged|Reported)")
 			.and()
 			.areDeclaredInClassesThat()
-			.haveNameNotMatching(".*\\.(ElasticPool\\$Threads|JobPlanner|ReasonLog|Watchdog)")
+			.haveNameNotMatching(".*\\.(JobPlanner|ReasonLog|Watchdog)")
 			.should()
 			.haveRawType(boolean.class)
 			.orShould()

@@ -52,7 +52,7 @@ final class ForeignCall {
 
 	static ArchRule callbackThreads() {
 		return confine("(ClusterClient|TransientEntries)\\.callbacks\\(\\)",
-				"the application's futures can block all callback threads; use a CallbackPool or ownTasks",
+				"the application's virtual threads can delay the callback threads; use services or ownTasks",
 				"AsyncTemplate|ClusterMetadataTemplate|ClusterEventTemplate|Update|HeldLease|MetadataWatch|FeedWatch"
 						+ "|ObservedClient|TicketLocks|TransientEntries|SharedBuckets");
 	}

@@ -6,7 +6,6 @@ import java.util.concurrent.CompletableFuture;
 import java.util.function.BooleanSupplier;
 
 import io.submarine.cluster.ClusterException;
-import io.submarine.cluster.internal.client.CallbackPool;
 import io.submarine.cluster.internal.client.ReplyReader;
 import io.submarine.cluster.internal.client.lease.LeaseKeeper;
 import io.submarine.cluster.internal.client.lease.LeaseKeeper.Loss;
@@ -146,7 +145,7 @@ final class HeldLease implements ClusterLease {
 		var _ = this.lost.thenRunAsync(
 				() -> Callbacks.guard(task,
 						(ex) -> logger.error("The onLost callback of lease {} threw an exception", id(), ex)),
-				this.metadataCalls.client.callbacks(CallbackPool.LOSS));
+				this.metadataCalls.client.services());
 	}
 
 	@Override

@@ -320,19 +320,20 @@ public interface ClusterClient extends AutoCloseable {
 	Scheduler scheduler();
 
 	/**
-	 * Returns the executor for application code, such as functions chained to futures. A
-	 * task that blocks does not delay other tasks until all threads are blocked.
+	 * Returns the executor for application code, such as functions chained to futures.
+	 * Each task gets a virtual thread, so the application's own virtual threads can delay
+	 * it. Nothing that must happen in time may run here.
 	 * @return an executor that never rejects a task
 	 */
 	Executor callbacks();
 
 	/**
-	 * Returns the executor for callbacks that must run even if the application has
-	 * blocked all threads of {@link #callbacks()}.
-	 * @param pool the kind of callbacks
+	 * Returns the executor for steps that can block but must start in time, such as
+	 * {@code onLost} callbacks. It starts a platform thread if none is idle, so a component
+	 * with many tasks that can block must run them serially.
 	 * @return an executor that never rejects a task
 	 */
-	Executor callbacks(CallbackPool pool);
+	Executor services();
 
 	/**
 	 * Returns the executor for watch listeners. There can be thousands of watches, so

@@ -1,10 +1,8 @@
 package io.submarine.cluster.internal.client;
 
 import java.time.Duration;
-import java.util.EnumMap;
 import java.util.LinkedHashMap;
 import java.util.List;
-import java.util.Locale;
 import java.util.Map;
 import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
@@ -58,12 +56,6 @@ import org.jspecify.annotations.Nullable;
  */
 public final class RoutedClusterClient implements ClusterClient {
 
-	/**
-	 * The maximum number of callback threads. Further callbacks are queued only if this
-	 * many callbacks are running or blocked at the same time.
-	 */
-	private static final int MAX_CALLBACKS = 256;
-
 	private static final Duration THREAD_LIMIT = Duration.ofSeconds(1);
 
 	private static final String NOT_RUNNING = "the cluster client is not running";
@@ -80,7 +72,7 @@ public final class RoutedClusterClient implements ClusterClient {
 
 	private final Pool callbacks;
 
-	private final Map<CallbackPool, Pool> reserved = new EnumMap<>(CallbackPool.class);
+	private final Pool services;
 
 	private final Pool watchers;
 
@@ -141,15 +133,12 @@ public final class RoutedClusterClient implements ClusterClient {
 		this.connector = connector;
 		this.local = local;
 		this.scheduler = scheduler;
-		this.callbacks = scheduler.newPool("cluster-callback-" + settings.cluster(), MAX_CALLBACKS);
-		for (CallbackPool pool : CallbackPool.values()) {
-			String name = "cluster-callback-" + pool.name().toLowerCase(Locale.ROOT) + "-" + settings.cluster();
-			this.reserved.put(pool, scheduler.newPool(name, MAX_CALLBACKS));
-		}
+		this.callbacks = scheduler.newVirtualPool("cluster-callback-" + settings.cluster());
+		this.services = scheduler.newUnboundedPool("cluster-service-" + settings.cluster());
 		this.watchers = scheduler.newPool("cluster-watch-" + settings.cluster(), settings.callbackThreads());
 		this.ownTasks = scheduler.newPool("cluster-task-" + settings.cluster(), 1);
 		this.precedence = new Precedence(scheduler, this.ownTasks, settings.operationTimeout());
-		this.views = new ClusterViews(settings, local, scheduler.clock(), callbacks(CallbackPool.SERVICE));
+		this.views = new ClusterViews(settings, local, scheduler.clock(), this.services);
 		this.dataSets = new DataSetChoice(settings.displayName(), settings.servers().size());
 	}
 
@@ -300,8 +289,8 @@ public final class RoutedClusterClient implements ClusterClient {
 			stopping.stop();
 			this.run = null;
 			this.views.update(null);
-			this.reserved.values().forEach((pool) -> pool.stop(THREAD_LIMIT));
-			List.of(this.watchers, this.callbacks, this.ownTasks).forEach((executor) -> executor.stop(THREAD_LIMIT));
+			List.of(this.services, this.watchers, this.callbacks, this.ownTasks)
+				.forEach((executor) -> executor.stop(THREAD_LIMIT));
 		}
 	}
 
@@ -463,8 +452,8 @@ public final class RoutedClusterClient implements ClusterClient {
 	}
 
 	@Override
-	public Executor callbacks(CallbackPool pool) {
-		return Objects.requireNonNull(this.reserved.get(pool));
+	public Executor services() {
+		return this.services;
 	}
 
 	@Override

@@ -6,7 +6,6 @@ import java.util.concurrent.atomic.AtomicReference;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 
-import io.submarine.cluster.internal.client.CallbackPool;
 import io.submarine.cluster.internal.event.ClusterEventListeners.ListenerObserver;
 import io.submarine.cluster.internal.protocol.LocalServer;
 import org.jspecify.annotations.Nullable;
@@ -58,7 +57,7 @@ final class ListenerContainer implements Lifecycle {
 		this.events = events;
 		this.autoStartup = options.autoStartup();
 		this.position = new ListenerPosition(id, options.saved() ? events.directory : null,
-				events.client.scheduler().newLoop("listener " + id, events.client.callbacks(CallbackPool.SERVICE)));
+				events.client.scheduler().newLoop("listener " + id, events.client.services()));
 		this.delivery = new EventDelivery(id, events, target, options.ownEvents(), () -> this.observer);
 	}
 

@@ -17,7 +17,6 @@ import io.submarine.cluster.ClusterServer;
 import io.submarine.cluster.ClusterStartException;
 import io.submarine.cluster.ClusterStatus;
 import io.submarine.cluster.ClusterView;
-import io.submarine.cluster.internal.client.CallbackPool;
 import io.submarine.cluster.internal.client.ClientSettings;
 import io.submarine.cluster.internal.client.ClusterClient;
 import io.submarine.cluster.internal.client.RoutedClusterClient;
@@ -119,7 +118,7 @@ public final class ClusterInstance implements EventSource {
 		this.client.setStartupWait(this.startup.timeout);
 		// The registration and the readiness also depend on status changes, and must not
 		// wait for a listener of the application.
-		Executor statusEvents = new SerialExecutor(this.client.callbacks(CallbackPool.SERVICE));
+		Executor statusEvents = new SerialExecutor(this.client.services());
 		publishViews(this.server, this.client, (before, now) -> {
 			this.startup.viewChanged();
 			statusEvents.execute(() -> application.viewChanged(before, now));

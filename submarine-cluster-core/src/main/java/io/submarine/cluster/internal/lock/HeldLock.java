@@ -13,7 +13,6 @@ import java.util.concurrent.TimeoutException;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
 
-import io.submarine.cluster.internal.client.CallbackPool;
 import io.submarine.cluster.internal.client.lease.LeaseKeeper.Loss;
 import io.submarine.cluster.internal.support.caller.CallingThread;
 import io.submarine.cluster.internal.support.concurrent.CallScope;
@@ -174,7 +173,7 @@ final class HeldLock implements SettlingLock {
 		this.hasCallbacks = true;
 		int registeredIn = this.use;
 		var _ = this.lost.thenRunAsync(() -> run(task, registeredIn),
-				this.lockCalls.client.callbacks(CallbackPool.LOSS));
+				this.lockCalls.client.services());
 		if (!isConfirmed()) {
 			giveUp(this.lease.describe(Loss.UNCONFIRMED));
 		}

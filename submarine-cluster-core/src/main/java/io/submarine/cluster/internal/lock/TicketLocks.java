@@ -24,7 +24,6 @@ import java.util.stream.Stream;
 
 import io.submarine.cluster.NotAppliedException;
 import io.submarine.cluster.NotAppliedException.Reason;
-import io.submarine.cluster.internal.client.CallbackPool;
 import io.submarine.cluster.internal.client.ClusterClient;
 import io.submarine.cluster.internal.client.ReplyReader;
 import io.submarine.cluster.internal.client.StartupWait;
@@ -331,7 +330,7 @@ public final class TicketLocks implements ClusterLocks {
 			return existing;
 		}
 		var _ = Ticket.storedName(name);
-		Executor executor = this.lockCalls.client.callbacks(CallbackPool.ELECTION);
+		Executor executor = this.lockCalls.client.services();
 		Election election = new Election(name, this.queues,
 				this.lockCalls.client.scheduler().newLoop("election " + name, executor), this.queues.ttl.dividedBy(3),
 				this.events);

@@ -19,7 +19,6 @@ import io.submarine.cluster.ClusterMember;
 import io.submarine.cluster.ClusterStatus;
 import io.submarine.cluster.ClusterView;
 import io.submarine.cluster.ReadFailedException;
-import io.submarine.cluster.internal.client.CallbackPool;
 import io.submarine.cluster.internal.client.ClusterClient;
 import io.submarine.cluster.internal.protocol.FeedItem;
 import io.submarine.cluster.internal.support.concurrent.Callbacks;
@@ -163,7 +162,7 @@ public final class FeedClusterMembers implements ClusterMembers {
 				this.events.close();
 			}
 			if (listener != null) {
-				next = new MemberEventQueue(listener, this.client.callbacks(CallbackPool.SERVICE), this.table);
+				next = new MemberEventQueue(listener, this.client.services(), this.table);
 			}
 			this.events = next;
 		}

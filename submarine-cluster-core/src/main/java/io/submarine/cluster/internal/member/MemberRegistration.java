@@ -14,7 +14,6 @@ import com.google.protobuf.ByteString;
 import io.submarine.cluster.ClusterStatus;
 import io.submarine.cluster.NotAppliedException;
 import io.submarine.cluster.NotAppliedException.Reason;
-import io.submarine.cluster.internal.client.CallbackPool;
 import io.submarine.cluster.internal.client.ClusterClient;
 import io.submarine.cluster.internal.client.lease.LeaseCommands;
 import io.submarine.cluster.internal.client.lease.LeaseKeeper;
@@ -160,7 +159,7 @@ public final class MemberRegistration {
 		this.usage = usage;
 		this.listener = listener;
 		this.requestedAt = client.scheduler().clock().now();
-		this.callbacks = new SerialExecutor(client.callbacks(CallbackPool.SERVICE));
+		this.callbacks = new SerialExecutor(client.services());
 		this.loop = client.scheduler().newLoop("cluster-registration-" + client.cluster());
 		this.backOff = new BackOff(settings.interval(), client.scheduler().newRandom());
 	}
@@ -297,7 +296,7 @@ public final class MemberRegistration {
 		}
 		else if (this.unwritten) {
 			this.unwritten = false;
-			call(() -> CompletableFuture.supplyAsync(this::createRecord, this.client.callbacks(CallbackPool.SERVICE)),
+			call(() -> CompletableFuture.supplyAsync(this::createRecord, this.client.services()),
 					this::write);
 		}
 	}

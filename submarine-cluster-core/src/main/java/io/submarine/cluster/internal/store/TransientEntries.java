@@ -16,7 +16,6 @@ import com.google.common.base.Throwables;
 import com.google.common.hash.Hashing;
 import com.google.protobuf.ByteString;
 import io.submarine.cluster.NotAppliedException;
-import io.submarine.cluster.internal.client.CallbackPool;
 import io.submarine.cluster.internal.client.ClusterClient;
 import io.submarine.cluster.internal.client.feed.PrefixReader;
 import io.submarine.cluster.internal.protocol.Command;
@@ -176,7 +175,7 @@ public final class TransientEntries {
 	 * application's futures.
 	 */
 	public Executor steps() {
-		return this.client.callbacks(CallbackPool.WEB);
+		return this.client.services();
 	}
 
 	/**
@@ -184,11 +183,6 @@ public final class TransientEntries {
 	 */
 	public Executor callbacks() {
 		return this.client.callbacks();
-	}
-
-	/** Returns the executor for the steps that serialize or deserialize a session. */
-	public Executor sessionCallbacks() {
-		return this.client.callbacks(CallbackPool.SESSION);
 	}
 
 	public Scheduler scheduler() {

@@ -9,7 +9,6 @@ import java.util.concurrent.CompletableFuture;
 
 import io.submarine.cluster.NotAppliedException;
 import io.submarine.cluster.NotAppliedException.Reason;
-import io.submarine.cluster.internal.client.CallbackPool;
 import io.submarine.cluster.internal.client.ClusterClient;
 import io.submarine.cluster.internal.protocol.Command;
 import io.submarine.cluster.internal.protocol.Reply;
@@ -67,7 +66,7 @@ final class WriteWindow {
 			}
 			if (this.inFlight >= this.size || !this.waiting.isEmpty()) {
 				write.timer = this.client.scheduler()
-					.schedule(() -> timeOut(write), timeout.dividedBy(2), this.client.callbacks(CallbackPool.WEB));
+					.schedule(() -> timeOut(write), timeout.dividedBy(2), this.client.services());
 				this.waiting.put(owner, backlog);
 				backlog.writes.add(write);
 				backlog.bytes += write.bytes;

@@ -6,7 +6,6 @@ import java.util.concurrent.ConcurrentLinkedQueue;
 
 import org.slf4j.Logger;
 
-import io.submarine.cluster.internal.client.CallbackPool;
 import io.submarine.cluster.internal.client.ClusterClient;
 import io.submarine.cluster.internal.client.lease.LeaseKeeper;
 import io.submarine.cluster.internal.lock.SettlingLock;
@@ -77,7 +76,7 @@ final class RunLock implements SettlingLock {
 			if (isLost) {
 				callback.run();
 			}
-		}), this.client.callbacks(CallbackPool.LOSS));
+		}), this.client.services());
 		review();
 	}
 

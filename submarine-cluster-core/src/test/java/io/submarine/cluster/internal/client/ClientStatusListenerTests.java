@@ -66,7 +66,7 @@ class ClientStatusListenerTests {
 			.containsSubsequence(ClusterStatus.STARTING, ClusterStatus.AVAILABLE, ClusterStatus.READ_ONLY,
 					ClusterStatus.AVAILABLE, ClusterStatus.STOPPED);
 		assertThat(this.before.subList(1, this.before.size())).isEqualTo(this.told.subList(0, this.told.size() - 1));
-		assertThat(this.threads).allMatch((name) -> name.startsWith("cluster-callback-"));
+		assertThat(this.threads).allMatch((name) -> name.startsWith("cluster-service-"));
 	}
 
 	@Test

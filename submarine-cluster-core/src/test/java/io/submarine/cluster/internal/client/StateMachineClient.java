@@ -443,7 +443,7 @@ public final class StateMachineClient implements ClusterClient {
 	}
 
 	@Override
-	public Executor callbacks(CallbackPool pool) {
+	public Executor services() {
 		return this.callbacks;
 	}
 

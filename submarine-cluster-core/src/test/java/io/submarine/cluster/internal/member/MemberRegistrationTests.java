@@ -222,7 +222,7 @@ class MemberRegistrationTests extends RegistrationFixture {
 	}
 
 	@Test
-	void recordSupplierRunsOnTheCallbackPoolRatherThanTheWatchPool() {
+	void recordSupplierRunsOnTheServicePoolRatherThanTheWatchPool() {
 		List<String> threads = new CopyOnWriteArrayList<>();
 		started(registration(() -> {
 			threads.add(Thread.currentThread().getName());

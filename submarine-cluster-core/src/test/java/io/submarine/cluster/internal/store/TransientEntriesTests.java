@@ -8,7 +8,6 @@ import java.util.stream.Stream;
 
 import com.google.protobuf.ByteString;
 import io.submarine.cluster.NotAppliedException;
-import io.submarine.cluster.internal.client.CallbackPool;
 import io.submarine.cluster.internal.client.ClusterClient;
 import io.submarine.cluster.internal.protocol.Keys;
 import io.submarine.cluster.internal.protocol.Operation;
@@ -45,7 +44,7 @@ class TransientEntriesTests {
 	@BeforeEach
 	void connect() {
 		given(this.client.scheduler()).willReturn(this.scheduler);
-		given(this.client.callbacks(CallbackPool.WEB)).willReturn(Runnable::run);
+		given(this.client.services()).willReturn(Runnable::run);
 		given(this.client.write(any(), any(), any())).willAnswer((call) -> {
 			if (this.failure != null) {
 				throw this.failure;

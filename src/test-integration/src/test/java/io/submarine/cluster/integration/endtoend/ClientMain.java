@@ -118,7 +118,7 @@ public final class ClientMain {
 		long end = System.nanoTime() + LIMIT.toNanos();
 		Set<Thread> threads = new HashSet<>(Thread.getAllStackTraces().keySet());
 		while (System.nanoTime() - end < 0
-				&& threads.stream().anyMatch((thread) -> thread.getName().startsWith("cluster-callback-"))) {
+				&& threads.stream().anyMatch((thread) -> thread.getName().matches("(cluster-service|ForkJoinPool).*"))) {
 			LockSupport.parkNanos(100_000_000);
 			threads = new HashSet<>(Thread.getAllStackTraces().keySet());
 		}

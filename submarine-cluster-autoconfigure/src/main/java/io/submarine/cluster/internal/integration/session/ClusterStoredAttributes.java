@@ -51,8 +51,8 @@ record ClusterStoredAttributes(SessionStore store, Services services) implements
 			session.setAttribute(key.name(), after.orElse(null));
 			return this.store.commit(session.stored(), session.changes())
 				.thenComposeAsync((saved) -> saved.isPresent() ? result : retry(key, change, start),
-						this.store.entries.sessionCallbacks());
-		}, this.store.entries.sessionCallbacks());
+						this.store.entries.steps());
+		}, this.store.entries.steps());
 	}
 
 	private CompletableFuture<Optional<Session>> retry(Key key, UnaryOperator<Optional<Object>> change, long start) {

@@ -41,7 +41,7 @@ final class SessionSaver {
 					"Cannot save a session of type %s. Obtain the session from this repository's createSession or findById method."
 						.formatted(session.getClass().getName()));
 		}
-		return own.enqueue(() -> saveChanges(own), this.store.entries.sessionCallbacks());
+		return own.enqueue(() -> saveChanges(own), this.store.entries.steps());
 	}
 
 	private CompletableFuture<?> saveChanges(ClusterSession session) {

@@ -12,7 +12,6 @@ import io.github.bucket4j.BucketConfiguration;
 import io.github.bucket4j.distributed.proxy.ClientSideConfig;
 import io.submarine.cluster.NotAppliedException;
 import io.submarine.cluster.OutcomeUnknownException;
-import io.submarine.cluster.internal.client.CallbackPool;
 import io.submarine.cluster.internal.client.ClusterClient;
 import io.submarine.cluster.internal.protocol.Command;
 import io.submarine.cluster.internal.protocol.CommandBatch;
@@ -384,7 +383,7 @@ class ClusterProxyManagerTests {
 		Executor network = (task) -> this.scheduler.schedule(task, Duration.ofMillis(latencyMillis), Runnable::run);
 		given(client.scheduler()).willReturn(this.scheduler);
 		given(client.callbacks()).willReturn(Runnable::run);
-		given(client.callbacks(CallbackPool.WEB)).willReturn(Runnable::run);
+		given(client.services()).willReturn(Runnable::run);
 		given(client.query(any(), any(), any())).willAnswer((call) -> this.loseReads ? lost()
 				: CompletableFuture.supplyAsync(() -> this.state.query(call.getArgument(1)), network)
 					.thenApplyAsync((reply) -> reply, network));

@@ -313,7 +313,7 @@ class ClusterSessionRepositoryTests {
 				ClusterParts.of(this.client, List.of(this.client)).services())
 			.update(key, (current) -> Optional.of(Thread.currentThread().getName()))
 			.join();
-		assertThat(load(renamed).<String>getAttribute("thread")).contains("cluster-callback-session-");
+		assertThat(load(renamed).<String>getAttribute("thread")).contains("cluster-service-");
 	}
 
 	@Test

@@ -4,7 +4,6 @@ import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
 
-import io.submarine.cluster.internal.client.CallbackPool;
 import io.submarine.cluster.internal.client.ClusterClient;
 import io.submarine.cluster.internal.client.ReplyReader;
 import io.submarine.cluster.internal.protocol.Command;
@@ -72,7 +71,7 @@ public final class FeedEnd {
 			Function<QueryReply, T> result) {
 		String what = "find the end of the change feed";
 		return ReplyReader.ofRead(what, client.query(what, query, timeout), result)
-			.toFuture(client.callbacks(CallbackPool.SERVICE));
+			.toFuture(client.services());
 	}
 
 }

@@ -2,6 +2,8 @@ package io.submarine.cluster.internal.support.concurrent;
 
 import java.lang.ref.WeakReference;
 import java.time.Duration;
+import java.util.List;
+import java.util.concurrent.ExecutorService;
 import java.util.concurrent.ThreadFactory;
 import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
@@ -139,28 +141,28 @@ public final class DaemonThreads implements ThreadFactory {
 	 * Waits for an executor that has been shut down to terminate, and interrupts its
 	 * tasks if they do not finish within the timeout. Returns immediately when called on
 	 * one of the executor's own threads, which would otherwise wait for itself.
+	 * @return the tasks that the executor has not started and never will
 	 */
-	public static void join(ThreadPoolExecutor executor, Duration limit) {
-		if (Thread.currentThread() instanceof OwnedThread thread && thread.owner == executor.getThreadFactory()) {
-			return;
+	public static List<Runnable> join(ExecutorService executor, Duration limit) {
+		ThreadFactory factory = (executor instanceof ThreadPoolExecutor pool) ? pool.getThreadFactory() : null;
+		if (Thread.currentThread() instanceof OwnedThread thread && thread.owner.equals(factory)) {
+			return List.of();
 		}
 		try {
 			if (!executor.awaitTermination(limit.toMillis(), TimeUnit.MILLISECONDS)) {
-				executor.shutdownNow();
-			}
-			else if (executor.getThreadFactory() instanceof DaemonThreads threads) {
-				// An executor reports termination shortly before its last thread has
-				// exited, so also wait for the thread.
-				Thread last = threads.newest;
-				if (last != null) {
-					join(last, limit);
-				}
+				return executor.shutdownNow();
 			}
 		}
 		catch (InterruptedException ex) {
-			executor.shutdownNow();
 			Thread.currentThread().interrupt();
+			return executor.shutdownNow();
 		}
+		// An executor reports termination shortly before its last thread has exited.
+		Thread last = (factory instanceof DaemonThreads threads) ? threads.newest : null;
+		if (last != null) {
+			join(last, limit);
+		}
+		return List.of();
 	}
 
 	private static final class OwnedThread extends Thread {

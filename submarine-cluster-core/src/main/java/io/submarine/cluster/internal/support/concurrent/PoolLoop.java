@@ -2,8 +2,7 @@ package io.submarine.cluster.internal.support.concurrent;
 
 import java.time.Duration;
 import java.util.concurrent.Executor;
-
-import org.jspecify.annotations.Nullable;
+import java.util.concurrent.atomic.AtomicBoolean;
 
 /**
  * A {@link Loop} that has no dedicated thread and runs its tasks one at a time on the
@@ -17,15 +16,12 @@ final class PoolLoop implements Loop {
 
 	private final SerialExecutor serial;
 
-	private final @Nullable ElasticPool elastic;
-
 	private volatile boolean closed;
 
 	PoolLoop(String name, Scheduler scheduler, Executor pool) {
 		this.name = name;
 		this.scheduler = scheduler;
 		this.serial = new SerialExecutor(pool);
-		this.elastic = (pool instanceof ElasticPool own) ? own : null;
 	}
 
 	@Override
@@ -52,8 +48,17 @@ final class PoolLoop implements Loop {
 		if (this.closed) {
 			return Task.DROPPED;
 		}
-		Task scheduled = (this.elastic != null) ? this.elastic.trySchedule(() -> execute(task), delayNanos) : null;
-		return (scheduled != null) ? scheduled : this.scheduler.schedule(task, Duration.ofNanos(delayNanos), this);
+		if (delayNanos > 0) {
+			return this.scheduler.schedule(task, Duration.ofNanos(delayNanos), this);
+		}
+		// A task that is due need not wake the timer's thread.
+		AtomicBoolean canceled = new AtomicBoolean();
+		execute(() -> {
+			if (!canceled.get()) {
+				task.run();
+			}
+		});
+		return () -> canceled.set(true);
 	}
 
 	@Override

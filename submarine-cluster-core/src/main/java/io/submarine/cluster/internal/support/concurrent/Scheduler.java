@@ -70,6 +70,22 @@ public interface Scheduler {
 	Pool newPool(String name, int maxThreads);
 
 	/**
+	 * Creates a pool that starts a further platform thread whenever all of its threads are
+	 * busy, so that no task waits for another.
+	 */
+	default Pool newUnboundedPool(String name) {
+		return newPool(name, Integer.MAX_VALUE);
+	}
+
+	/**
+	 * Creates a pool that runs each task on a new virtual thread. Virtual threads are not
+	 * preempted, so the application's own can delay such a task for any length of time.
+	 */
+	default Pool newVirtualPool(String name) {
+		return newPool(name, Integer.MAX_VALUE);
+	}
+
+	/**
 	 * Submits a task to an executor after a delay. This method is intended for components
 	 * that have no loop. Unlike the JVM-wide timer of {@code CompletableFuture}, the
 	 * timer that is used here cannot be blocked by application code.

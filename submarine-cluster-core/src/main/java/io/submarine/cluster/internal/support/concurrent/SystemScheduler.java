@@ -3,7 +3,12 @@ package io.submarine.cluster.internal.support.concurrent;
 import java.time.Duration;
 import java.util.SplittableRandom;
 import java.util.concurrent.Executor;
+import java.util.concurrent.Executors;
 import java.util.concurrent.RejectedExecutionException;
+import java.util.concurrent.SynchronousQueue;
+import java.util.concurrent.ThreadFactory;
+import java.util.concurrent.ThreadPoolExecutor;
+import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
 import java.util.random.RandomGenerator;
 
@@ -15,6 +20,8 @@ import org.slf4j.Logger;
 final class SystemScheduler implements Scheduler {
 
 	private static final Logger logger = Loggers.get(SystemScheduler.class);
+
+	private static final Duration IDLE = Duration.ofSeconds(10);
 
 	@Override
 	public Clock clock() {
@@ -38,7 +45,22 @@ final class SystemScheduler implements Scheduler {
 
 	@Override
 	public Pool newPool(String name, int maxThreads) {
-		return new ElasticPool(name, maxThreads, ThreadLoop.TIMER);
+		DaemonThreads threads = DaemonThreads.forApplication(name);
+		return new SystemPool(name, () -> new BoundedPool(threads.successor(), maxThreads, IDLE, Integer.MAX_VALUE,
+				new ThreadPoolExecutor.AbortPolicy()));
+	}
+
+	@Override
+	public Pool newUnboundedPool(String name) {
+		DaemonThreads threads = DaemonThreads.forApplication(name);
+		return new SystemPool(name, () -> new ThreadPoolExecutor(0, Integer.MAX_VALUE, IDLE.toSeconds(),
+				TimeUnit.SECONDS, new SynchronousQueue<>(), threads.successor()));
+	}
+
+	@Override
+	public Pool newVirtualPool(String name) {
+		ThreadFactory threads = new IsolatedThreads(name, true, Thread.currentThread().getContextClassLoader());
+		return new SystemPool(name, () -> Executors.newThreadPerTaskExecutor(threads));
 	}
 
 	@Override

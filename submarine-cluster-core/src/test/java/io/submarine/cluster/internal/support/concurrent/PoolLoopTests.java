@@ -3,24 +3,18 @@ package io.submarine.cluster.internal.support.concurrent;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 
-import io.submarine.cluster.internal.support.concurrent.SimulatedScheduler;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-/** Tests the delayed tasks that the only thread of a pool schedules for itself. */
 class PoolLoopTests {
 
 	private static final Duration LIMIT = Duration.ofSeconds(30);
 
 	private final Pool pool = Scheduler.SYSTEM.newPool("pool", 1);
 
-	/**
-	 * The time of this loop's scheduler stands still, so only the pool can run delayed
-	 * tasks.
-	 */
-	private final Loop loop = new PoolLoop("loop", new SimulatedScheduler(), this.pool);
+	private final Loop loop = Scheduler.SYSTEM.newLoop("loop", this.pool);
 
 	private final CompletableFuture<String> ran = new CompletableFuture<>();
 
@@ -34,7 +28,7 @@ class PoolLoopTests {
 	void earliestTaskThatIsNotCanceledRunsFirst() {
 		this.loop.execute(() -> {
 			this.loop.schedule(() -> this.ran.complete("never"), Long.MAX_VALUE);
-			this.loop.schedule(() -> this.ran.complete("canceled"), 1).cancel();
+			this.loop.schedule(() -> this.ran.complete("canceled"), 0).cancel();
 			this.loop.schedule(() -> this.ran.complete("due"), Duration.ofMillis(20));
 		});
 		assertThat(this.ran).succeedsWithin(LIMIT).isEqualTo("due");

@@ -4,6 +4,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.Executor;
+import java.util.concurrent.Executors;
 import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
 
@@ -15,9 +16,6 @@ import org.springframework.boot.test.system.OutputCaptureExtension;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
-import static org.mockito.ArgumentMatchers.any;
-import static org.mockito.BDDMockito.given;
-import static org.mockito.Mockito.mock;
 
 /**
  * Tests that tasks which are submitted while no thread can be started run afterward,
@@ -34,10 +32,7 @@ class ThreadStarterTests {
 
 	@Test
 	void pooledLoopWarnsOnceAndRunsItsTasksWhenThreadCreationRecovers(CapturedOutput output) {
-		DaemonThreads threads = mock(DaemonThreads.class);
-		given(threads.newThread(any())).willAnswer((call) -> this.shortage.newThread(call.getArgument(0)));
-		given(threads.successor()).willReturn(threads);
-		Pool pool = new ElasticPool("short-of-threads", 1, ThreadLoop.TIMER, threads);
+		Pool pool = new SystemPool("short-of-threads", () -> Executors.newCachedThreadPool(this.shortage));
 		submitTasks(Scheduler.SYSTEM.newLoop("test", pool));
 		awaitTasks();
 		pool.stop(LIMIT);

@@ -3,37 +3,22 @@ package io.submarine.cluster.internal.support.concurrent;
 import java.time.Duration;
 import java.util.Arrays;
 import java.util.List;
-import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.CountDownLatch;
-import java.util.concurrent.LinkedBlockingQueue;
-import java.util.concurrent.Semaphore;
 import java.util.concurrent.atomic.AtomicInteger;
-import java.util.stream.IntStream;
 
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.extension.ExtendWith;
-
-import org.springframework.boot.test.system.CapturedOutput;
-import org.springframework.boot.test.system.OutputCaptureExtension;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
-import static org.mockito.Mockito.mock;
 
-@ExtendWith(OutputCaptureExtension.class)
-class ElasticPoolTests {
+class SystemPoolTests {
 
-	private final BlockingQueue<Runnable> checks = new LinkedBlockingQueue<>();
-
-	private final Loop timer = mock(Loop.class, (call) -> {
-		this.checks.add(call.getArgument(0));
-		return Loop.Task.DROPPED;
-	});
-
-	private final ElasticPool callbacks = new ElasticPool("callbacks-under-test", 50, this.timer);
+	private final Pool callbacks = Scheduler.SYSTEM.newPool("callbacks-under-test", 50);
 
 	private final CountDownLatch release = new CountDownLatch(1);
 
@@ -82,6 +67,30 @@ class ElasticPoolTests {
 		await().until(() -> begun.get() == 60);
 	}
 
+	@ParameterizedTest
+	@ValueSource(booleans = { true, false })
+	void poolWithoutALimitRunsEveryBlockingTaskAndInterruptsThemWhenItStops(boolean virtual) {
+		Pool pool = virtual ? Scheduler.SYSTEM.newVirtualPool("callbacks-under-test-virtual")
+				: Scheduler.SYSTEM.newUnboundedPool("callbacks-under-test-unbounded");
+		List<Boolean> begun = new CopyOnWriteArrayList<>();
+		AtomicInteger interrupted = new AtomicInteger();
+		for (int i = 0; i < 300; i++) {
+			pool.execute(() -> {
+				begun.add(Thread.currentThread().isVirtual());
+				try {
+					this.release.await();
+				}
+				catch (InterruptedException ex) {
+					interrupted.incrementAndGet();
+				}
+			});
+		}
+		await().until(() -> begun.size() == 300);
+		assertThat(begun).containsOnly(virtual);
+		pool.stop(Duration.ZERO);
+		await().until(() -> interrupted.get() == 300);
+	}
+
 	@Test
 	void taskThatWaitsForALaterTaskDoesNotDeadlock() throws InterruptedException {
 		CountDownLatch later = new CountDownLatch(1);
@@ -101,7 +110,7 @@ class ElasticPoolTests {
 
 	@Test
 	void errorOrInterruptFlagOfOneTaskDoesNotAffectTheNextTask() {
-		ElasticPool one = new ElasticPool("callbacks-under-test-one", 1, this.timer);
+		Pool one = Scheduler.SYSTEM.newPool("callbacks-under-test-one", 1);
 		List<Boolean> interrupted = new CopyOnWriteArrayList<>();
 		one.execute(() -> Thread.currentThread().interrupt());
 		one.execute(() -> interrupted.add(Thread.currentThread().isInterrupted()));
@@ -129,46 +138,6 @@ class ElasticPoolTests {
 	}
 
 	@Test
-	void fullyBlockedPoolIsLoggedOnceWithTheStackTraceOfTheBlockingTask(CapturedOutput output) {
-		ElasticPool one = new ElasticPool("callbacks-under-test-one", 1, this.timer);
-		CountDownLatch blocking = new CountDownLatch(1);
-		one.execute(() -> {
-			blocking.countDown();
-			block();
-		});
-		await().until(() -> blocking.getCount() == 0);
-		one.execute(this::block);
-		await().until(() -> isBlocked("callbacks-under-test-one"));
-		this.checks.remove().run();
-		one.execute(this::block);
-		assertThat(this.checks).isEmpty();
-		assertThat(output)
-			.containsOnlyOnce("All 1 threads of the pool 'callbacks-under-test-one' have been blocked for 5 s")
-			.contains("WatchOptions.executor", "ElasticPoolTests.block");
-		this.release.countDown();
-		one.stop(Duration.ofSeconds(10));
-	}
-
-	@Test
-	void busyPoolThatMakesProgressIsNotLoggedAsBlocked(CapturedOutput output) throws InterruptedException {
-		ElasticPool one = new ElasticPool("callbacks-under-test-moving", 1, this.timer);
-		Semaphore begun = new Semaphore(0);
-		Semaphore mayEnd = new Semaphore(0);
-		IntStream.range(0, 3).forEach((i) -> one.execute(() -> {
-			begun.release();
-			mayEnd.acquireUninterruptibly();
-		}));
-		begun.acquire();
-		mayEnd.release();
-		begun.acquire();
-		this.checks.remove().run();
-		assertThat(output).doesNotContain("have been blocked");
-		assertThat(this.checks).as("the next check").hasSize(1);
-		mayEnd.release(2);
-		one.stop(Duration.ofSeconds(10));
-	}
-
-	@Test
 	void newThreadsDoNotInheritTheCallersThreadLocalsOrContextClassLoader() {
 		ClassLoader own = Thread.currentThread().getContextClassLoader();
 		ThreadLocal<String> user = new InheritableThreadLocal<>();
@@ -182,13 +151,6 @@ class ElasticPoolTests {
 		caller.setContextClassLoader(ClassLoader.getPlatformClassLoader());
 		caller.start();
 		assertThat(seen.join()).containsExactly(null, own);
-	}
-
-	private static boolean isBlocked(String name) {
-		return Thread.getAllStackTraces()
-			.keySet()
-			.stream()
-			.anyMatch((thread) -> thread.getName().startsWith(name) && thread.getState() == Thread.State.WAITING);
 	}
 
 }
