@@ -5,6 +5,7 @@ import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.Map;
+import java.util.SequencedMap;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 
@@ -58,7 +59,7 @@ final class UpdateQueues {
 	 * queue, so that a single thread that updates a key in a loop also leaves gaps.
 	 */
 	@GuardedBy("this")
-	private final Map<String, LastWrite> recent = new LinkedHashMap<>();
+	private final SequencedMap<String, LastWrite> recent = new LinkedHashMap<>();
 
 	/**
 	 * Adds a turn to the queue of a key. The turn is completed with {@code true} when all
@@ -108,7 +109,7 @@ final class UpdateQueues {
 		this.recent.put(entry.key(), new LastWrite(entry.version(), streak, now, gap ? now + gapNanos : lastGapEnd,
 				(entry.value().length <= MAX_REMEMBERED_BYTES) ? entry : null));
 		if (this.recent.size() > MAX_RECENT_KEYS) {
-			this.recent.remove(this.recent.keySet().iterator().next());
+			this.recent.pollFirstEntry();
 		}
 	}
 

@@ -5,6 +5,7 @@ import java.util.Collections;
 import java.util.HashSet;
 import java.util.LinkedHashSet;
 import java.util.List;
+import java.util.SequencedSet;
 import java.util.Set;
 import java.util.function.LongPredicate;
 
@@ -57,7 +58,7 @@ final class Streams {
 
 	private final Set<Scan> remoteScans = new HashSet<>();
 
-	private final Set<Scan> waitingScans = new LinkedHashSet<>();
+	private final SequencedSet<Scan> waitingScans = new LinkedHashSet<>();
 
 	private volatile boolean stopped;
 
@@ -156,7 +157,7 @@ final class Streams {
 		this.waitingScans.remove(scan);
 		this.remoteScans.remove(scan);
 		while (this.remoteScans.size() < MAX_SCANS && !this.waitingScans.isEmpty()) {
-			Scan next = this.waitingScans.iterator().next();
+			Scan next = this.waitingScans.getFirst();
 			this.waitingScans.remove(next);
 			resume(next);
 		}

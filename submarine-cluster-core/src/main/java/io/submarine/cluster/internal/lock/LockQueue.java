@@ -6,7 +6,7 @@ import java.util.Iterator;
 import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
-import java.util.Map;
+import java.util.SequencedMap;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Supplier;
@@ -258,7 +258,7 @@ final class LockQueue {
 		 * The lock's tickets by key, in queue order, from the holder's ticket up to and
 		 * including this turn's ticket.
 		 */
-		private final Map<String, Entry> line = new LinkedHashMap<>();
+		private final SequencedMap<String, Entry> line = new LinkedHashMap<>();
 
 		/**
 		 * The keys of tickets that the change feed has reported as deleted, but that may
@@ -655,7 +655,7 @@ final class LockQueue {
 		}
 
 		private Entry oldest() {
-			return this.line.values().iterator().next();
+			return this.line.sequencedValues().getFirst();
 		}
 
 		private boolean isCurrent() {

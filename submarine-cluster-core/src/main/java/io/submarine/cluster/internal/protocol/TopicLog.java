@@ -6,11 +6,11 @@ import java.util.Comparator;
 import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
-import java.util.Map;
 import java.util.NavigableMap;
 import java.util.PriorityQueue;
 import java.util.Queue;
-import java.util.Set;
+import java.util.SequencedMap;
+import java.util.SequencedSet;
 import java.util.TreeMap;
 import java.util.function.Consumer;
 import java.util.function.Predicate;
@@ -69,10 +69,10 @@ public final class TopicLog {
 	private final BufferShares shares = new BufferShares();
 
 	/** The known series, least recently active first. */
-	private final Map<Long, Series> series = new LinkedHashMap<>(16, 0.75f, true);
+	private final SequencedMap<Long, Series> series = new LinkedHashMap<>(16, 0.75f, true);
 
 	/** The series with expired topics or pooled names, least recently changed first. */
-	private final Set<Series> namedSeries = new LinkedHashSet<>();
+	private final SequencedSet<Series> namedSeries = new LinkedHashSet<>();
 
 	/** The size of the names in all slots, excluding pooled names. */
 	private long nameBytes;
@@ -121,7 +121,7 @@ public final class TopicLog {
 	public void add(TopicItem item, long now) {
 		Series owner = this.series.computeIfAbsent(series(item), Series::new);
 		if (this.series.size() > MAX_PUBLISHERS) {
-			this.series.remove(this.series.keySet().iterator().next());
+			this.series.pollFirstEntry();
 		}
 		if (item.getSequence() <= owner.sequence) {
 			return;
@@ -252,7 +252,7 @@ public final class TopicLog {
 		this.namedSeries.remove(changed);
 		this.namedSeries.add(changed);
 		if (this.namedSeries.size() > MAX_NAMED_SERIES) {
-			Series eldest = this.namedSeries.iterator().next();
+			Series eldest = this.namedSeries.getFirst();
 			this.namedSeries.remove(eldest);
 			eldest.expiredTopics.shrinkTo(0);
 			eldest.pooledNames.shrinkTo(0);

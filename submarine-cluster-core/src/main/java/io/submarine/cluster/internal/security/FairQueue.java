@@ -8,8 +8,8 @@ import java.util.Arrays;
 import java.util.Deque;
 import java.util.LinkedHashMap;
 import java.util.List;
-import java.util.Map;
 import java.util.Objects;
+import java.util.SequencedMap;
 
 import org.jspecify.annotations.Nullable;
 
@@ -113,7 +113,7 @@ public final class FairQueue<T> {
 		/**
 		 * The subgroups by address prefix, in the order of their turns.
 		 */
-		private final Map<ByteBuffer, Group<T>> subgroups = new LinkedHashMap<>(2);
+		private final SequencedMap<ByteBuffer, Group<T>> subgroups = new LinkedHashMap<>(2);
 
 		private final Deque<T> items = new ArrayDeque<>(1);
 
@@ -154,7 +154,7 @@ public final class FairQueue<T> {
 			if (this.subgroups.isEmpty()) {
 				return this.items.pollFirst();
 			}
-			ByteBuffer prefix = this.subgroups.keySet().iterator().next();
+			ByteBuffer prefix = this.subgroups.sequencedKeySet().getFirst();
 			Group<T> next = Objects.requireNonNull(this.subgroups.remove(prefix));
 			T item = next.poll();
 			if (next.size > 0) {

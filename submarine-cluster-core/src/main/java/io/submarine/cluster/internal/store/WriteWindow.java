@@ -3,8 +3,8 @@ package io.submarine.cluster.internal.store;
 import java.time.Duration;
 import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
-import java.util.Map;
-import java.util.Set;
+import java.util.SequencedMap;
+import java.util.SequencedSet;
 import java.util.concurrent.CompletableFuture;
 
 import io.submarine.cluster.NotAppliedException;
@@ -43,7 +43,7 @@ final class WriteWindow {
 
 	/** The waiting writes by owner, in the order of the owners' turns. */
 	@GuardedBy("this")
-	private final Map<String, Backlog> waiting = new LinkedHashMap<>();
+	private final SequencedMap<String, Backlog> waiting = new LinkedHashMap<>();
 
 	@GuardedBy("this")
 	private long waitingBytes;
@@ -117,8 +117,8 @@ final class WriteWindow {
 		if (this.waiting.isEmpty() || this.inFlight >= this.size) {
 			return null;
 		}
-		Backlog backlog = this.waiting.values().iterator().next();
-		Write next = backlog.writes.iterator().next();
+		Backlog backlog = this.waiting.sequencedValues().getFirst();
+		Write next = backlog.writes.getFirst();
 		// Move the owner behind all other owners.
 		this.waiting.remove(next.owner);
 		this.waiting.put(next.owner, backlog);
@@ -158,7 +158,7 @@ final class WriteWindow {
 
 	private static final class Backlog {
 
-		final Set<Write> writes = new LinkedHashSet<>();
+		final SequencedSet<Write> writes = new LinkedHashSet<>();
 
 		long bytes;
 

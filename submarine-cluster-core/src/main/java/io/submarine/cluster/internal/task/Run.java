@@ -148,20 +148,16 @@ public final class Run implements TaskContext {
 		if (!begin(Thread.currentThread())) {
 			return;
 		}
-		AutoCloseable outerLock = CallingThread.setLock(this.lock);
-		Object outerTask = CallingThread.setTask(this);
-		try {
-			CallScope.run(work);
-			end(null);
-		}
-		catch (Throwable ex) {
-			end(ex);
-			throw ex;
-		}
-		finally {
-			CallingThread.setLock(outerLock);
-			CallingThread.setTask(outerTask);
-		}
+		CallingThread.withTask(this, this.lock).run(() -> {
+			try {
+				CallScope.run(work);
+				end(null);
+			}
+			catch (Throwable ex) {
+				end(ex);
+				throw ex;
+			}
+		});
 	}
 
 	/**

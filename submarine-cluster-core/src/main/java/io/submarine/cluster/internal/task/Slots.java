@@ -5,6 +5,7 @@ import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.Objects;
+import java.util.SequencedMap;
 import java.util.function.IntSupplier;
 
 import io.submarine.cluster.internal.protocol.Work;
@@ -41,7 +42,7 @@ final class Slots {
 	/** The times at which the runs have taken their slots. */
 	private final Map<Run, Long> taken = new HashMap<>();
 
-	private final Map<Run, Runnable> waiting = new LinkedHashMap<>();
+	private final SequencedMap<Run, Runnable> waiting = new LinkedHashMap<>();
 
 	private Loop.Task waitLimit = Loop.Task.DROPPED;
 
@@ -105,7 +106,7 @@ final class Slots {
 		this.sparesPerSlot = (nanos < MAX_RUN_FOR_SPARES.toNanos())
 				? Math.clamp(SUPPLY.toNanos() / nanos, 0, MAX_SPARES_PER_SLOT) : 0;
 		if (!this.waiting.isEmpty()) {
-			Run next = this.waiting.keySet().iterator().next();
+			Run next = this.waiting.sequencedKeySet().getFirst();
 			this.taken.put(next, now);
 			Objects.requireNonNull(this.waiting.remove(next)).run();
 		}

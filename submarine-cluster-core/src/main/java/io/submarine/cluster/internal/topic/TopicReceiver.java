@@ -5,6 +5,7 @@ import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.NavigableMap;
+import java.util.SequencedMap;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.function.Predicate;
@@ -35,7 +36,7 @@ final class TopicReceiver {
 	private final NavigableMap<String, Set<QueuedSubscription>> subscriptions = new TreeMap<>();
 
 	/** The last sequence number of each series, least recently seen first. */
-	private final Map<Long, Long> sequences = new LinkedHashMap<>(16, 0.75f, true);
+	private final SequencedMap<Long, Long> sequences = new LinkedHashMap<>(16, 0.75f, true);
 
 	private @Nullable TopicTransport transport;
 
@@ -107,7 +108,7 @@ final class TopicReceiver {
 		this.sequences.put(TopicLog.series(item), item.getSequence());
 		// Remember more than a relay does, whose markers would otherwise look new.
 		if (this.sequences.size() > 2 * TopicLog.MAX_PUBLISHERS) {
-			this.sequences.remove(this.sequences.keySet().iterator().next());
+			this.sequences.pollFirstEntry();
 		}
 		if (last == 0 && item.getAgeUnknown()) {
 			// The marker only tells a new receiver where the series continues.

@@ -334,7 +334,7 @@ final class ClusterDescriptors {
 				// Data from earlier releases can contain other kinds of incidents.
 				if (incident.getKind() == Incident.Kind.MEMBER_LOST
 						&& incident.getWallMillis() >= now.minus(PERIOD).toEpochMilli()) {
-					recent.add(0, RecentIncident.of(incident));
+					recent.addFirst(RecentIncident.of(incident));
 				}
 			}
 			return new Incidents(recent);

@@ -9,6 +9,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.SequencedMap;
 import java.util.Set;
 import java.util.UUID;
 import java.util.WeakHashMap;
@@ -62,10 +63,10 @@ final class CacheEvictions implements BeanPostProcessor, BeanFactoryInitializer<
 	 * cache manager can delegate to the caches of another, proxied manager, which would
 	 * otherwise send a received eviction back to the cluster.
 	 */
-	private static final ThreadLocal<Boolean> localOnly = new ThreadLocal<>();
+	private static final ScopedValue<Boolean> LOCAL_ONLY = ScopedValue.newInstance();
 
 	/** The version of each cache name and key at the thread's last miss, oldest first. */
-	private static final ThreadLocal<Map<List<Object>, Long>> misses = ThreadLocal.withInitial(LinkedHashMap::new);
+	private static final ThreadLocal<SequencedMap<List<Object>, Long>> misses = ThreadLocal.withInitial(LinkedHashMap::new);
 
 	private static final int MAX_MISSES_PER_THREAD = 1_000;
 
@@ -243,10 +244,10 @@ final class CacheEvictions implements BeanPostProcessor, BeanFactoryInitializer<
 	}
 
 	void missed(String cache, Object key) {
-		Map<List<Object>, Long> own = misses.get();
+		SequencedMap<List<Object>, Long> own = misses.get();
 		own.put(List.of(this.sender, cache, key), this.versions.ofLoad(cache, key));
 		if (own.size() > MAX_MISSES_PER_THREAD) {
-			own.remove(own.keySet().iterator().next());
+			own.pollFirstEntry();
 		}
 	}
 
@@ -346,17 +347,11 @@ final class CacheEvictions implements BeanPostProcessor, BeanFactoryInitializer<
 	}
 
 	static boolean isLocalOnly() {
-		return localOnly.get() != null;
+		return LOCAL_ONLY.isBound();
 	}
 
 	static void locally(Runnable change) {
-		localOnly.set(true);
-		try {
-			change.run();
-		}
-		finally {
-			localOnly.remove();
-		}
+		ScopedValue.where(LOCAL_ONLY, true).run(change);
 	}
 
 	private void evictEverywhere(Eviction eviction) {

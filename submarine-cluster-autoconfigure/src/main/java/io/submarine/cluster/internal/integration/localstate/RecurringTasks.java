@@ -3,6 +3,10 @@ package io.submarine.cluster.internal.integration.localstate;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.UncheckedIOException;
+import java.lang.classfile.ClassFile;
+import java.lang.classfile.CodeModel;
+import java.lang.classfile.MethodModel;
+import java.lang.classfile.instruction.InvokeInstruction;
 import java.lang.reflect.Method;
 import java.util.Collections;
 import java.util.HashMap;
@@ -13,18 +17,12 @@ import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.Executor;
 import java.util.concurrent.ScheduledExecutorService;
-import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 import io.submarine.cluster.internal.support.classpath.BeanMethods;
-import org.jspecify.annotations.Nullable;
 
-import org.springframework.asm.ClassReader;
-import org.springframework.asm.ClassVisitor;
-import org.springframework.asm.MethodVisitor;
-import org.springframework.asm.SpringAsmInfo;
 import org.springframework.context.annotation.Bean;
 import org.springframework.scheduling.SchedulingAwareRunnable;
 import org.springframework.scheduling.TaskScheduler;
@@ -175,18 +173,6 @@ final class RecurringTasks {
 	 * a configurer from one that only selects a scheduler.
 	 */
 	private static boolean callsScheduler(Class<?> type) {
-		AtomicBoolean found = new AtomicBoolean();
-		MethodVisitor calls = new MethodVisitor(SpringAsmInfo.ASM_VERSION) {
-
-			@Override
-			public void visitMethodInsn(int opcode, String owner, String name, String descriptor, boolean isInterface) {
-				if (name.startsWith("schedule") && (owner.startsWith("org/springframework/scheduling/")
-						|| owner.startsWith("java/util/concurrent/"))) {
-					found.set(true);
-				}
-			}
-
-		};
 		// The bean of a @Bean method that receives a scheduler is reported separately.
 		Set<String> factories = BeanMethods.annotatedWith(declaringClass(type), Bean.class)
 			.stream()
@@ -194,12 +180,20 @@ final class RecurringTasks {
 					&& List.of(method.getParameterTypes()).contains(TaskScheduler.class))
 			.map(Method::getName)
 			.collect(Collectors.toSet());
-		hierarchy(declaringClass(type))
+		return hierarchy(declaringClass(type))
 			.flatMap((declaring) -> Stream.of(declaring.getNestMembers())
 				.filter((member) -> member.equals(declaring)
 						|| (member.isAnonymousClass() && member.getName().startsWith(declaring.getName() + "$"))))
-			.forEach((declaring) -> visitMethods(declaring, factories, calls));
-		return found.get();
+			.flatMap((declaring) -> methodsOf(declaring).stream())
+			.filter((method) -> !factories.contains(LAMBDA.matcher(method.methodName()).replaceFirst("$1")))
+			.flatMap((method) -> method.code().stream().flatMap(CodeModel::elementStream))
+			.anyMatch((element) -> element instanceof InvokeInstruction call && isScheduling(call));
+	}
+
+	private static boolean isScheduling(InvokeInstruction call) {
+		String owner = call.owner().asInternalName();
+		return call.name().stringValue().startsWith("schedule")
+				&& (owner.startsWith("org/springframework/scheduling/") || owner.startsWith("java/util/concurrent/"));
 	}
 
 	/**
@@ -213,20 +207,10 @@ final class RecurringTasks {
 			.orElse(type);
 	}
 
-	private static void visitMethods(Class<?> type, Set<String> skipped, MethodVisitor visitor) {
+	private static List<MethodModel> methodsOf(Class<?> type) {
 		// A generated class has no class file.
 		try (InputStream in = type.getResourceAsStream(ClassUtils.getClassFileName(type))) {
-			if (in != null) {
-				new ClassReader(in).accept(new ClassVisitor(SpringAsmInfo.ASM_VERSION) {
-
-					@Override
-					public @Nullable MethodVisitor visitMethod(int access, String name, String descriptor,
-							@Nullable String signature, String @Nullable [] exceptions) {
-						return skipped.contains(LAMBDA.matcher(name).replaceFirst("$1")) ? null : visitor;
-					}
-
-				}, ClassReader.SKIP_DEBUG);
-			}
+			return (in != null) ? ClassFile.of().parse(in.readAllBytes()).methods() : List.of();
 		}
 		catch (IOException ex) {
 			throw new UncheckedIOException(ex);

@@ -104,28 +104,29 @@ final class LockInterceptor implements MethodInterceptor {
 		// The lock of the enclosing job or method still protects this call's
 		// transactions.
 		Runnable unbindOuter = ThreadLocks.bind(ClusterLock.current().orElse(null));
-		AutoCloseable outer = CallingThread.setLock(hold.lock);
 		try {
-			Frame frame = CurrentTransaction.frame();
-			if (frame != null) {
-				CommitCheck.protect(frame, hold.lock);
-				KeptLocks.keep(frame, hold.lock, hold.enter()::leave);
-			}
-			Object result = invocation.proceed();
-			result = (method.returnsStream && result instanceof Stream<?> lazy) ? DeferredWork.evaluate(lazy) : result;
-			// An open transaction is checked at its commit, and a stage when it
-			// completes.
-			if (frame == null && !(result instanceof CompletableFuture<?> stage && !stage.isDone())
-					&& !ThreadLocks.awaitSettled(hold.lock)) {
-				throw lost(hold.lock);
-			}
-			return holdForResult(result, called.getReturnType(), method, hold);
+			return CallingThread.withLock(hold.lock).call(() -> proceed(invocation, method, hold));
 		}
 		finally {
-			CallingThread.setLock(outer);
 			unbindOuter.run();
 			hold.leave();
 		}
+	}
+
+	private @Nullable Object proceed(MethodInvocation invocation, LockedMethod method, Hold hold) throws Throwable {
+		Frame frame = CurrentTransaction.frame();
+		if (frame != null) {
+			CommitCheck.protect(frame, hold.lock);
+			KeptLocks.keep(frame, hold.lock, hold.enter()::leave);
+		}
+		Object result = invocation.proceed();
+		result = (method.returnsStream && result instanceof Stream<?> lazy) ? DeferredWork.evaluate(lazy) : result;
+		// An open transaction is checked at its commit, and a stage when it completes.
+		if (frame == null && !(result instanceof CompletableFuture<?> stage && !stage.isDone())
+				&& !ThreadLocks.awaitSettled(hold.lock)) {
+			throw lost(hold.lock);
+		}
+		return holdForResult(result, invocation.getMethod().getReturnType(), method, hold);
 	}
 
 	static OutcomeUnknownException lost(ClusterLock lock) {

@@ -55,7 +55,7 @@ final class LockScope {
 
 	ContextView addTo(ContextView context) {
 		List<LockScope> scopes = new ArrayList<>(of(context));
-		scopes.add(0, this);
+		scopes.addFirst(this);
 		return Context.of(context).put(LockScope.class, scopes);
 	}
 

@@ -2,9 +2,20 @@ package io.submarine.cluster.internal.integration.locking;
 
 import java.io.IOException;
 import java.io.InputStream;
+import java.lang.classfile.ClassFile;
+import java.lang.classfile.CodeElement;
+import java.lang.classfile.CodeModel;
+import java.lang.classfile.MethodModel;
+import java.lang.classfile.instruction.FieldInstruction;
+import java.lang.classfile.instruction.InvokeDynamicInstruction;
+import java.lang.classfile.instruction.InvokeInstruction;
+import java.lang.classfile.instruction.NewObjectInstruction;
+import java.lang.classfile.instruction.TypeCheckInstruction;
+import java.lang.constant.ClassDesc;
+import java.lang.constant.DirectMethodHandleDesc;
+import java.lang.invoke.MethodType;
+import java.lang.reflect.AccessFlag;
 import java.lang.reflect.Method;
-import java.util.ArrayDeque;
-import java.util.Deque;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.LinkedHashSet;
@@ -12,18 +23,12 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
+import java.util.stream.Stream;
 
 import io.submarine.cluster.internal.support.concurrent.Loggers;
 import io.submarine.cluster.lock.ClusterLocked;
 import org.slf4j.Logger;
 
-import org.springframework.asm.ClassReader;
-import org.springframework.asm.ClassVisitor;
-import org.springframework.asm.Handle;
-import org.springframework.asm.MethodVisitor;
-import org.springframework.asm.Opcodes;
-import org.springframework.asm.SpringAsmInfo;
-import org.springframework.asm.Type;
 import org.springframework.core.annotation.AnnotatedElementUtils;
 import org.springframework.util.ClassUtils;
 import org.springframework.util.LinkedMultiValueMap;
@@ -35,11 +40,11 @@ import org.springframework.util.MultiValueMap;
  * does not report a method that obtains another object of the same class, because that
  * object may be the proxy.
  */
-final class SelfCalls extends ClassVisitor {
+final class SelfCalls {
 
 	private static final Logger logger = Loggers.get(ClusterLocked.class);
 
-	private final String owner;
+	private final ClassDesc owner;
 
 	/**
 	 * The locked methods, keyed by method name and JVM descriptor.
@@ -57,16 +62,17 @@ final class SelfCalls extends ClassVisitor {
 	private final MultiValueMap<String, String> callGraph = new LinkedMultiValueMap<>();
 
 	private SelfCalls(Class<?> type, Set<Method> methods) {
-		super(SpringAsmInfo.ASM_VERSION);
-		this.owner = Type.getInternalName(type);
-		methods.forEach((method) -> this.locked.put(method.getName() + Type.getMethodDescriptor(method), method));
+		this.owner = ClassDesc.of(type.getName());
+		methods.forEach((method) -> this.locked.put(method.getName()
+				+ MethodType.methodType(method.getReturnType(), method.getParameterTypes()).descriptorString(),
+				method));
 	}
 
 	static Set<Call> find(Class<?> type, Set<Method> methods) {
 		SelfCalls calls = new SelfCalls(type, methods);
 		try (InputStream file = type.getResourceAsStream(ClassUtils.getClassFileName(type))) {
 			if (file != null) {
-				new ClassReader(file).accept(calls, ClassReader.SKIP_DEBUG | ClassReader.SKIP_FRAMES);
+				ClassFile.of().parse(file.readAllBytes()).methods().forEach(calls::scan);
 			}
 		}
 		catch (IOException | IllegalArgumentException ex) {
@@ -95,17 +101,66 @@ final class SelfCalls extends ClassVisitor {
 		return from.equals(to) || (seen.add(from) && called.stream().anyMatch((next) -> reaches(next, to, seen)));
 	}
 
-	@Override
-	public MethodVisitor visitMethod(int access, String name, String descriptor, String signature,
-			String[] exceptions) {
+	private void scan(MethodModel method) {
+		String name = method.methodName().stringValue();
+		String caller = name.startsWith("lambda$") ? name.split("\\$", -1)[1] : name;
+		List<CodeElement> code = method.code().map(CodeModel::elementList).orElse(List.of());
+		List<Target> targets = code.stream()
+			.flatMap(this::targets)
+			.filter((target) -> target.owner().equals(this.owner))
+			.toList();
+		targets.forEach((target) -> this.callGraph.add(caller, target.name()));
 		// Skip bridge methods and static methods, because compilers generate them to
 		// forward calls (static methods in the case of Kotlin).
-		boolean skipped = (access & (Opcodes.ACC_BRIDGE | Opcodes.ACC_STATIC)) != 0 || mentionsOwner(descriptor);
-		return new Caller(name.startsWith("lambda$") ? name.split("\\$", -1)[1] : name, skipped);
+		if (method.flags().has(AccessFlag.BRIDGE) || method.flags().has(AccessFlag.STATIC)
+				|| mentionsOwner(method.methodType().stringValue()) || code.stream().anyMatch(this::obtainsOtherObject)) {
+			return;
+		}
+		targets.stream()
+			.map((target) -> this.locked.get(target.name() + target.descriptor()))
+			.filter((callee) -> callee != null && !holdsLockOf(caller, callee))
+			.distinct()
+			.forEach((callee) -> this.found.add(caller, callee));
+	}
+
+	private Stream<Target> targets(CodeElement instruction) {
+		return switch (instruction) {
+			case InvokeInstruction call ->
+				Stream.of(new Target(call.owner().asSymbol(), call.name().stringValue(), call.type().stringValue()));
+			// A bound method reference, such as this::method.
+			case InvokeDynamicInstruction site when mentionsOwner(site.type().stringValue()) ->
+				site.bootstrapArgs()
+					.stream()
+					.filter(DirectMethodHandleDesc.class::isInstance)
+					.map(DirectMethodHandleDesc.class::cast)
+					.map((handle) -> new Target(handle.owner(), handle.methodName(), handle.lookupDescriptor()));
+			default -> Stream.empty();
+		};
+	}
+
+	private boolean obtainsOtherObject(CodeElement instruction) {
+		return switch (instruction) {
+			case FieldInstruction field -> mentionsOwner(field.type().stringValue());
+			case NewObjectInstruction created -> created.className().asSymbol().equals(this.owner);
+			case TypeCheckInstruction cast -> cast.type().asSymbol().equals(this.owner);
+			default -> targets(instruction).map(Target::descriptor)
+				.anyMatch((descriptor) -> mentionsOwner(descriptor.substring(descriptor.indexOf(')') + 1)));
+		};
 	}
 
 	private boolean mentionsOwner(String descriptor) {
-		return descriptor.contains("L" + this.owner + ";");
+		return descriptor.contains(this.owner.descriptorString());
+	}
+
+	/**
+	 * Returns whether the calling method is annotated with the same lock name and key as
+	 * the callee. In that case the call would only reenter the lock, unless the arguments
+	 * produce a different key, so it is not reported.
+	 */
+	private boolean holdsLockOf(String caller, Method callee) {
+		return this.locked.values()
+			.stream()
+			.anyMatch((method) -> method.getName().equals(caller) && lockOf(method).equals(lockOf(callee)));
 	}
 
 	private static List<String> lockOf(Method method) {
@@ -117,73 +172,7 @@ final class SelfCalls extends ClassVisitor {
 	record Call(String caller, Method callee, boolean mayHoldLock) {
 	}
 
-	private final class Caller extends MethodVisitor {
-
-		private final String name;
-
-		private final Set<Method> callees = new LinkedHashSet<>();
-
-		private boolean hasOtherObject;
-
-		Caller(String name, boolean hasOtherObject) {
-			super(SpringAsmInfo.ASM_VERSION);
-			this.hasOtherObject = hasOtherObject;
-			this.name = name;
-		}
-
-		@Override
-		public void visitMethodInsn(int opcode, String type, String method, String descriptor, boolean isInterface) {
-			this.hasOtherObject |= mentionsOwner(Type.getReturnType(descriptor).getDescriptor());
-			Method callee = SelfCalls.this.locked.get(method + descriptor);
-			if (type.equals(SelfCalls.this.owner)) {
-				SelfCalls.this.callGraph.add(this.name, method);
-				if (callee != null) {
-					this.callees.add(callee);
-				}
-			}
-		}
-
-		@Override
-		public void visitInvokeDynamicInsn(String method, String descriptor, Handle bootstrap, Object... arguments) {
-			for (Object argument : arguments) {
-				// Detect a bound method reference, such as this::method.
-				if (argument instanceof Handle handle && mentionsOwner(descriptor)) {
-					visitMethodInsn(Opcodes.INVOKEVIRTUAL, handle.getOwner(), handle.getName(),
-							handle.getDesc().startsWith("(") ? handle.getDesc() : "()V", false);
-				}
-			}
-		}
-
-		@Override
-		public void visitFieldInsn(int opcode, String type, String field, String descriptor) {
-			this.hasOtherObject |= mentionsOwner(descriptor);
-		}
-
-		@Override
-		public void visitTypeInsn(int opcode, String type) {
-			this.hasOtherObject |= type.equals(SelfCalls.this.owner);
-		}
-
-		@Override
-		public void visitEnd() {
-			if (!this.hasOtherObject) {
-				this.callees.stream()
-					.filter((callee) -> !holdsLockOf(callee))
-					.forEach((callee) -> SelfCalls.this.found.add(this.name, callee));
-			}
-		}
-
-		/**
-		 * Returns whether the calling method is annotated with the same lock name and key
-		 * as the callee. In that case the call would only reenter the lock, unless the
-		 * arguments produce a different key, so it is not reported.
-		 */
-		private boolean holdsLockOf(Method callee) {
-			return SelfCalls.this.locked.values()
-				.stream()
-				.anyMatch((method) -> method.getName().equals(this.name) && lockOf(method).equals(lockOf(callee)));
-		}
-
+	private record Target(ClassDesc owner, String name, String descriptor) {
 	}
 
 }

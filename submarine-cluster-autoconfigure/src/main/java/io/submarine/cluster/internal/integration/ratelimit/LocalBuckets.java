@@ -2,7 +2,7 @@ package io.submarine.cluster.internal.integration.ratelimit;
 
 import java.time.Duration;
 import java.util.LinkedHashMap;
-import java.util.Map;
+import java.util.SequencedMap;
 import java.util.concurrent.TimeUnit;
 
 import com.google.errorprone.annotations.concurrent.GuardedBy;
@@ -35,7 +35,7 @@ final class LocalBuckets {
 	private final Clock clock;
 
 	@GuardedBy("this")
-	private final Map<String, Slot> slots = new LinkedHashMap<>(16, 0.75f, true);
+	private final SequencedMap<String, Slot> slots = new LinkedHashMap<>(16, 0.75f, true);
 
 	private final LogLimiter fallbackWarning = new LogLimiter();
 
@@ -98,7 +98,7 @@ final class LocalBuckets {
 	private Slot slot(String hash) {
 		Slot slot = this.slots.computeIfAbsent(hash, (key) -> new Slot());
 		if (this.slots.size() > MAX_BUCKETS) {
-			this.slots.remove(this.slots.keySet().iterator().next());
+			this.slots.pollFirstEntry();
 		}
 		return slot;
 	}

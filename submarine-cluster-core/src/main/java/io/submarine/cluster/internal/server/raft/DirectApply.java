@@ -52,7 +52,7 @@ final class DirectApply {
 	 * Collects the tasks that JRaft submits to its thread pool. Only set while the
 	 * current thread is calling JRaft from {@link #tryApply}.
 	 */
-	private static final ThreadLocal<@Nullable List<Runnable>> DEFERRED = new ThreadLocal<>();
+	private static final ScopedValue<List<Runnable>> DEFERRED = ScopedValue.newInstance();
 
 	private DirectApply() {
 	}
@@ -69,9 +69,8 @@ final class DirectApply {
 			return false;
 		}
 		List<Runnable> deferred = new ArrayList<>();
-		DEFERRED.set(deferred);
 		try {
-			return node.tryWriteLocked(() -> {
+			return ScopedValue.where(DEFERRED, deferred).call(() -> node.tryWriteLocked(() -> {
 				if (!node.isLeader(false) || !api.followersKeepUp(node)) {
 					return false;
 				}
@@ -84,13 +83,12 @@ final class DirectApply {
 					deferred.add(() -> task.getDone().run(new Status(RaftError.EINTERNAL, "%s", ex.getCause())));
 				}
 				return true;
-			}, false);
+			}, false));
 		}
 		finally {
-			// Stop deferring first, so that any tasks submitted by the deferred tasks go
-			// to the thread pool. A JRaft replicator submits its next step before it has
-			// finished the current step.
-			DEFERRED.remove();
+			// Deferring has ended, so any tasks submitted by the deferred tasks go to the
+			// thread pool. A JRaft replicator submits its next step before it has finished
+			// the current step.
 			deferred.forEach((step) -> runDeferred(node, step));
 		}
 	}
@@ -125,8 +123,7 @@ final class DirectApply {
 	 * Returns whether the task was intercepted.
 	 */
 	static boolean defer(Runnable task) {
-		List<Runnable> deferred = DEFERRED.get();
-		return deferred != null && deferred.add(task);
+		return DEFERRED.isBound() && DEFERRED.get().add(task);
 	}
 
 	private record PrivateApi(Constructor<?> event, Field entry, Field done, Field expectedTerm, Method execute,

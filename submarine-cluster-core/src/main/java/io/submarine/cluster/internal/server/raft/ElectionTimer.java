@@ -189,7 +189,7 @@ final class ElectionTimer implements Timer {
 		 * The node that is starting on the current thread. This is needed because JRaft
 		 * does not tell the factory which node a timer is for.
 		 */
-		private static final ThreadLocal<JRaftNode> STARTING = new ThreadLocal<>();
+		private static final ScopedValue<JRaftNode> STARTING = ScopedValue.newInstance();
 
 		/**
 		 * Runs the startup of the given node. JRaft requests the election timer on the
@@ -197,27 +197,19 @@ final class ElectionTimer implements Timer {
 		 * the node.
 		 */
 		static boolean start(JRaftNode node, BooleanSupplier start) {
-			STARTING.set(node);
-			try {
-				return start.getAsBoolean();
-			}
-			finally {
-				STARTING.remove();
-			}
+			return ScopedValue.where(STARTING, node).call(start::getAsBoolean);
 		}
 
 		@Override
 		public Timer getElectionTimer(boolean shared, String name) {
 			Timer timer = super.getElectionTimer(shared, name);
-			JRaftNode node = STARTING.get();
-			return (node != null) ? node.electionTimer(timer) : timer;
+			return STARTING.isBound() ? STARTING.get().electionTimer(timer) : timer;
 		}
 
 		@Override
 		public Timer getVoteTimer(boolean shared, String name) {
 			Timer timer = super.getVoteTimer(shared, name);
-			JRaftNode node = STARTING.get();
-			return (node != null) ? node.voteTimer(timer) : timer;
+			return STARTING.isBound() ? STARTING.get().voteTimer(timer) : timer;
 		}
 
 		/**
@@ -227,8 +219,7 @@ final class ElectionTimer implements Timer {
 		 */
 		@Override
 		public Timer getStepDownTimer(boolean shared, String name) {
-			JRaftNode node = STARTING.get();
-			return (node != null) ? node.stepDownTimer(new DefaultTimer(1, "JRaft-StepDownTimer"))
+			return STARTING.isBound() ? STARTING.get().stepDownTimer(new DefaultTimer(1, "JRaft-StepDownTimer"))
 					: super.getStepDownTimer(shared, name);
 		}
 

@@ -11,7 +11,6 @@ import io.submarine.cluster.internal.support.file.DurableFile;
 import io.submarine.cluster.internal.support.file.FileSync;
 import io.submarine.cluster.internal.support.file.RetryingFiles;
 import org.jspecify.annotations.Nullable;
-import org.springframework.asm.Handle;
 
 /**
  * Provides access to the Raft log directory on a real file system.

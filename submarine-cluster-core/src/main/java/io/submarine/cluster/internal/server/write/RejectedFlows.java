@@ -1,7 +1,7 @@
 package io.submarine.cluster.internal.server.write;
 
 import java.util.LinkedHashMap;
-import java.util.Map;
+import java.util.SequencedMap;
 import java.util.function.LongPredicate;
 
 import io.submarine.cluster.internal.protocol.Refusal;
@@ -50,7 +50,7 @@ final class RejectedFlows {
 	 * The most recent flow of each session that has been rejected, ordered from the
 	 * oldest rejection to the newest.
 	 */
-	private final Map<Sender, RejectedFlow> flows = new LinkedHashMap<>();
+	private final SequencedMap<Sender, RejectedFlow> flows = new LinkedHashMap<>();
 
 	private final long maxSize;
 
@@ -93,7 +93,7 @@ final class RejectedFlows {
 				this.cleanupSize = Math.max(MIN_CLEANUP_SIZE, 2 * this.flows.size());
 			}
 			if (this.flows.size() > this.maxSize) {
-				this.flows.remove(this.flows.keySet().iterator().next());
+				this.flows.pollFirstEntry();
 			}
 		}
 	}

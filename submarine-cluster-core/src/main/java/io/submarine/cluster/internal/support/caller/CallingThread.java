@@ -19,9 +19,9 @@ public final class CallingThread {
 	 * avoid a package cycle: the lock type belongs to the public API, which depends on
 	 * this package.
 	 */
-	private static final ThreadLocal<@Nullable AutoCloseable> LOCK = new ThreadLocal<>();
+	private static final ScopedValue<AutoCloseable> LOCK = ScopedValue.newInstance();
 
-	private static final ThreadLocal<@Nullable Object> TASK = new ThreadLocal<>();
+	private static final ScopedValue<Object> TASK = ScopedValue.newInstance();
 
 	private static final ThreadLocal<Boolean> REQUEST = new ThreadLocal<>();
 
@@ -63,34 +63,22 @@ public final class CallingThread {
 	 * current thread, or {@code null} if there is none.
 	 */
 	public static @Nullable AutoCloseable lock() {
-		return LOCK.get();
+		return LOCK.isBound() ? LOCK.get() : null;
 	}
 
-	/**
-	 * Sets the lock that {@link #lock()} returns on the current thread. Returns the
-	 * previous lock, which the caller must restore afterward.
-	 */
-	public static @Nullable AutoCloseable setLock(@Nullable AutoCloseable lock) {
-		AutoCloseable before = LOCK.get();
-		if (lock != null) {
-			LOCK.set(lock);
-		}
-		else {
-			LOCK.remove();
-		}
-		return before;
+	/** Returns the scope of a locked method, in which {@link #lock()} returns the lock. */
+	public static ScopedValue.Carrier withLock(AutoCloseable lock) {
+		return ScopedValue.where(LOCK, lock);
 	}
 
 	/** Returns the context of the task or job that the thread is running. */
 	public static @Nullable Object task() {
-		return TASK.get();
+		return TASK.isBound() ? TASK.get() : null;
 	}
 
-	/** Sets the context of the thread's task or job, and returns the previous one. */
-	public static @Nullable Object setTask(@Nullable Object task) {
-		Object before = TASK.get();
-		TASK.set(task);
-		return before;
+	/** Returns the scope of a run of a task or a job. */
+	public static ScopedValue.Carrier withTask(Object task, AutoCloseable lock) {
+		return withLock(lock).where(TASK, task);
 	}
 
 }

@@ -20,7 +20,7 @@ import com.google.common.util.concurrent.Uninterruptibles;
  */
 public final class DaemonThreads implements ThreadFactory {
 
-	private static final ThreadLocal<Boolean> ENGINE = new ThreadLocal<>();
+	private static final ScopedValue<Boolean> ENGINE = ScopedValue.newInstance();
 
 	private final String name;
 
@@ -63,17 +63,14 @@ public final class DaemonThreads implements ThreadFactory {
 	 * Wraps the main task of a thread, so that the thread is treated as an engine thread.
 	 */
 	public static Runnable asEngine(Runnable task) {
-		return () -> {
-			ENGINE.set(true);
-			task.run();
-		};
+		return () -> ScopedValue.where(ENGINE, true).run(task);
 	}
 
 	/**
 	 * Returns whether the current thread runs only the library and its dependencies.
 	 */
 	public static boolean isEngineThread() {
-		return ENGINE.get() != null;
+		return ENGINE.isBound();
 	}
 
 	/**
