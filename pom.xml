@@ -35,6 +35,7 @@
 	<modules>
 		<module>src/test-support</module>
 		<module>submarine-cluster-core</module>
+		<module>submarine-cluster-raft</module>
 		<module>submarine-cluster-autoconfigure</module>
 		<module>submarine-cluster-spring-boot-starter</module>
 		<module>submarine-cluster-test</module>
@@ -136,7 +137,7 @@
 						<groupId>net.java.dev.jna</groupId>
 						<artifactId>jna</artifactId>
 					</exclusion>
-					<!-- JRaft's versions of these libraries are old, and could replace newer ones in an application. The core
+					<!-- JRaft's versions of these libraries are old, and could replace newer ones in an application. The Raft module
 					     declares current versions, because this dependency management does not apply to applications. -->
 					<exclusion>
 						<groupId>com.lmax</groupId>
@@ -208,7 +209,18 @@
 			</dependency>
 			<dependency>
 				<groupId>io.submarine</groupId>
+				<artifactId>submarine-cluster-raft</artifactId>
+				<version>${project.version}</version>
+			</dependency>
+			<dependency>
+				<groupId>io.submarine</groupId>
 				<artifactId>submarine-cluster-core</artifactId>
+				<version>${project.version}</version>
+				<type>test-jar</type>
+			</dependency>
+			<dependency>
+				<groupId>io.submarine</groupId>
+				<artifactId>submarine-cluster-raft</artifactId>
 				<version>${project.version}</version>
 				<type>test-jar</type>
 			</dependency>
@@ -745,8 +757,8 @@
 										</requireProperty>
 										<requireProperty>
 											<property>project.artifactId</property>
-											<regex>submarine-cluster(-core|-autoconfigure|-spring-boot-starter|-test)?</regex>
-											<regexMessage>Only the parent, the core, the auto-configuration, the starter and the test module are published. Set maven.deploy.skip to true in the pom of ${project.artifactId}.</regexMessage>
+											<regex>submarine-cluster(-core|-raft|-autoconfigure|-spring-boot-starter|-test)?</regex>
+											<regexMessage>Only the parent, the core, the Raft module, the auto-configuration, the starter and the test module are published. Set maven.deploy.skip to true in the pom of ${project.artifactId}.</regexMessage>
 										</requireProperty>
 									</rules>
 								</configuration>

@@ -28,6 +28,11 @@
 			<artifactId>submarine-cluster-core</artifactId>
 		</dependency>
 		<dependency>
+			<groupId>io.submarine</groupId>
+			<artifactId>submarine-cluster-raft</artifactId>
+			<optional>true</optional>
+		</dependency>
+		<dependency>
 			<groupId>org.jspecify</groupId>
 			<artifactId>jspecify</artifactId>
 		</dependency>
@@ -43,6 +48,7 @@
 		<dependency>
 			<groupId>com.alipay.sofa</groupId>
 			<artifactId>jraft-core</artifactId>
+			<optional>true</optional>
 		</dependency>
 		<dependency>
 			<groupId>com.google.protobuf</groupId>
@@ -552,7 +558,7 @@
 
 	<profiles>
 		<profile>
-			<!-- With -Dmaven.test.skip, the core has no test jar, but Maven would still try to resolve it. -->
+			<!-- With -Dmaven.test.skip, there are no test jars, but Maven would still try to resolve them. -->
 			<id>test-fixtures</id>
 			<activation>
 				<property>
@@ -566,14 +572,20 @@
 					<type>test-jar</type>
 					<scope>test</scope>
 				</dependency>
+				<dependency>
+					<groupId>io.submarine</groupId>
+					<artifactId>submarine-cluster-raft</artifactId>
+					<type>test-jar</type>
+					<scope>test</scope>
+				</dependency>
 			</dependencies>
 		</profile>
 		<profile>
 			<id>full</id>
 			<build>
 				<plugins>
-					<!-- The tests of this module also cover the core. JaCoCo's Maven plugin can check only one module, so its
-					     Ant task checks both. -->
+					<!-- The tests of this module also cover the other modules. JaCoCo's Maven plugin can check only one module, so its
+					     Ant task checks all. -->
 					<plugin>
 						<groupId>org.apache.maven.plugins</groupId>
 						<artifactId>maven-antrun-plugin</artifactId>

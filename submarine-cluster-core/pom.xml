@@ -10,7 +10,7 @@
 
 	<artifactId>submarine-cluster-core</artifactId>
 	<name>Submarine Cluster Core</name>
-	<description>The public API and the Raft engine of Submarine Cluster, without Spring Boot</description>
+	<description>The public API and the engine of Submarine Cluster, without Spring Boot and Raft</description>
 
 	<dependencyManagement>
 		<dependencies>
@@ -36,31 +36,6 @@
 		<dependency>
 			<groupId>org.slf4j</groupId>
 			<artifactId>slf4j-api</artifactId>
-		</dependency>
-		<dependency>
-			<groupId>com.alipay.sofa</groupId>
-			<artifactId>jraft-core</artifactId>
-		</dependency>
-		<!-- JRaft needs these five libraries. The parent excludes the old versions that JRaft declares. -->
-		<dependency>
-			<groupId>com.lmax</groupId>
-			<artifactId>disruptor</artifactId>
-		</dependency>
-		<dependency>
-			<groupId>commons-io</groupId>
-			<artifactId>commons-io</artifactId>
-		</dependency>
-		<dependency>
-			<groupId>io.dropwizard.metrics</groupId>
-			<artifactId>metrics-core</artifactId>
-		</dependency>
-		<dependency>
-			<groupId>org.jctools</groupId>
-			<artifactId>jctools-core</artifactId>
-		</dependency>
-		<dependency>
-			<groupId>org.ow2.asm</groupId>
-			<artifactId>asm</artifactId>
 		</dependency>
 		<!-- Micrometer's observation API is not optional, because spring-context also requires it. -->
 		<dependency>
@@ -96,26 +71,6 @@
 					<artifactId>jspecify</artifactId>
 				</exclusion>
 			</exclusions>
-		</dependency>
-		<dependency>
-			<groupId>io.netty</groupId>
-			<artifactId>netty-buffer</artifactId>
-		</dependency>
-		<dependency>
-			<groupId>io.netty</groupId>
-			<artifactId>netty-codec-base</artifactId>
-		</dependency>
-		<dependency>
-			<groupId>io.netty</groupId>
-			<artifactId>netty-common</artifactId>
-		</dependency>
-		<dependency>
-			<groupId>io.netty</groupId>
-			<artifactId>netty-handler</artifactId>
-		</dependency>
-		<dependency>
-			<groupId>io.netty</groupId>
-			<artifactId>netty-transport</artifactId>
 		</dependency>
 		<dependency>
 			<groupId>tools.jackson.core</groupId>
@@ -185,11 +140,6 @@
 		<dependency>
 			<groupId>org.junit.platform</groupId>
 			<artifactId>junit-platform-launcher</artifactId>
-			<scope>test</scope>
-		</dependency>
-		<dependency>
-			<groupId>io.netty</groupId>
-			<artifactId>netty-pkitesting</artifactId>
 			<scope>test</scope>
 		</dependency>
 		<dependency>
@@ -311,6 +261,13 @@
 										<include>org.springframework.boot:*:*:*:test</include>
 									</includes>
 								</bannedDependencies>
+								<bannedDependencies>
+									<message>The core must work without JRaft and Netty. Put code that needs them into submarine-cluster-raft.</message>
+									<excludes>
+										<exclude>com.alipay.sofa</exclude>
+										<exclude>io.netty</exclude>
+									</excludes>
+								</bannedDependencies>
 							</rules>
 						</configuration>
 					</execution>
@@ -320,21 +277,12 @@
 				<groupId>org.apache.maven.plugins</groupId>
 				<artifactId>maven-dependency-plugin</artifactId>
 				<configuration>
-					<!-- Only JRaft uses these libraries. -->
-					<ignoredUnusedDeclaredDependencies>
-						<dependency>com.lmax:disruptor</dependency>
-						<dependency>commons-io:commons-io</dependency>
-						<dependency>io.dropwizard.metrics:metrics-core</dependency>
-						<dependency>org.jctools:jctools-core</dependency>
-						<dependency>org.ow2.asm:asm</dependency>
-					</ignoredUnusedDeclaredDependencies>
-					<!-- They come with Jackson and JRaft, and tests use them. -->
+					<!-- It comes with Jackson, and tests use it. -->
 					<ignoredUsedUndeclaredDependencies>
 						<dependency>com.fasterxml.jackson.core:jackson-annotations</dependency>
 					</ignoredUsedUndeclaredDependencies>
 					<ignoredNonTestScopedDependencies>
 						<dependency>com.fasterxml.jackson.core:jackson-annotations</dependency>
-						<dependency>io.dropwizard.metrics:metrics-core</dependency>
 					</ignoredNonTestScopedDependencies>
 				</configuration>
 			</plugin>
@@ -398,7 +346,7 @@
 							</archive>
 						</configuration>
 					</execution>
-					<!-- The tests of the auto-configuration use fixtures from this jar. -->
+					<!-- The tests of the other modules use fixtures from this jar. -->
 					<execution>
 						<id>test-jar</id>
 						<goals>
@@ -425,7 +373,7 @@
 
 	<profiles>
 		<profile>
-			<!-- Runs the simulations with thousands of seeds that no earlier build has used, and searches larger models of Raft. -->
+			<!-- Runs the simulations with thousands of seeds that no earlier build has used. -->
 			<id>long-faults</id>
 			<properties>
 				<maven.build.timestamp.format>yyMMddHHmm</maven.build.timestamp.format>
@@ -448,8 +396,6 @@
 										<junit.jupiter.execution.timeout.default>1 h</junit.jupiter.execution.timeout.default>
 										<simulation.first>${simulation.first}</simulation.first>
 										<simulation.seeds>${simulation.seeds}</simulation.seeds>
-										<!-- The nightly workflow passes -Dfaults.long=false to this build, so the search has its own property. -->
-										<search.long>true</search.long>
 									</systemPropertyVariables>
 								</configuration>
 							</execution>

@@ -36,6 +36,20 @@
 		</dependency>
 		<dependency>
 			<groupId>io.submarine</groupId>
+			<artifactId>submarine-cluster-raft</artifactId>
+			<exclusions>
+				<exclusion>
+					<groupId>com.google.errorprone</groupId>
+					<artifactId>error_prone_annotations</artifactId>
+				</exclusion>
+				<exclusion>
+					<groupId>com.google.protobuf</groupId>
+					<artifactId>protobuf-java</artifactId>
+				</exclusion>
+			</exclusions>
+		</dependency>
+		<dependency>
+			<groupId>io.submarine</groupId>
 			<artifactId>submarine-cluster-autoconfigure</artifactId>
 			<exclusions>
 				<exclusion>

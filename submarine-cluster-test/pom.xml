@@ -25,6 +25,11 @@
 		</dependency>
 		<dependency>
 			<groupId>io.submarine</groupId>
+			<artifactId>submarine-cluster-raft</artifactId>
+			<scope>provided</scope>
+		</dependency>
+		<dependency>
+			<groupId>io.submarine</groupId>
 			<artifactId>submarine-cluster-autoconfigure</artifactId>
 			<scope>provided</scope>
 		</dependency>

@@ -87,7 +87,7 @@ jobs:
       - run: mvn --batch-mode --no-transfer-progress verify
       - name: Test the storage and the transfer of snapshots
         run: >-
-          mvn --batch-mode --no-transfer-progress test -pl submarine-cluster-core -am -Dtests.forks=2
+          mvn --batch-mode --no-transfer-progress test -pl submarine-cluster-raft -am -Dtests.forks=2
           -Dtest='io.submarine.cluster.internal.server.storage.*Tests,LockFileTests,OneServerTests,SnapshotTests'
       - run: .ci/try-it
       - name: Keep reports and logs

@@ -24,6 +24,11 @@
 		</dependency>
 		<dependency>
 			<groupId>io.submarine</groupId>
+			<artifactId>submarine-cluster-raft</artifactId>
+			<scope>runtime</scope>
+		</dependency>
+		<dependency>
+			<groupId>io.submarine</groupId>
 			<artifactId>submarine-cluster-autoconfigure</artifactId>
 			<scope>runtime</scope>
 		</dependency>

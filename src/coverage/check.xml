@@ -1,9 +1,10 @@
 <?xml version="1.0" encoding="UTF-8"?>
-<!-- Writes one coverage report for the core and the auto-configuration, and fails if a package is below the limit. -->
+<!-- Writes one coverage report for the modules of the library, and fails if a package is below the limit. -->
 <project name="coverage" default="check">
 
 	<property name="root" location="${ant.file.coverage}/../../.."/>
 	<property name="core" location="${root}/submarine-cluster-core"/>
+	<property name="raft" location="${root}/submarine-cluster-raft"/>
 	<property name="autoconfigure" location="${root}/submarine-cluster-autoconfigure"/>
 
 	<taskdef name="report" classname="org.jacoco.ant.ReportTask"/>
@@ -12,6 +13,7 @@
 		<report>
 			<executiondata>
 				<file file="${core}/target/jacoco.exec"/>
+				<file file="${raft}/target/jacoco.exec"/>
 				<file file="${autoconfigure}/target/jacoco.exec"/>
 			</executiondata>
 			<structure name="Submarine Cluster">
@@ -22,10 +24,12 @@
 							<regexpmapper from="^([^$]*)(\$.*)?\.class" to="\1.java"/>
 						</present>
 					</fileset>
+					<fileset dir="${raft}/target/classes" includes="**/*.class"/>
 					<fileset dir="${autoconfigure}/target/classes" includes="**/*.class"/>
 				</classfiles>
 				<sourcefiles encoding="UTF-8">
 					<fileset dir="${core}/src/main/java"/>
+					<fileset dir="${raft}/src/main/java"/>
 					<fileset dir="${autoconfigure}/src/main/java"/>
 				</sourcefiles>
 			</structure>

@@ -70,8 +70,8 @@
 		<require-entry jar="${files}-javadoc.jar" name="index.html"/>
 	</target>
 
-	<!-- The starter has no code. -->
-	<available property="has-code" file="${project.build.directory}/../src/main/java"/>
+	<!-- The starter and the Raft module have no API, so they bring a page that says so. -->
+	<available property="has-no-api" file="${project.build.directory}/../src/main/javadoc/index.html"/>
 
 	<!-- One public class of each module shows that the sources and the Javadoc are present. -->
 	<condition property="public-class" value="io/submarine/cluster/test/TestCluster">
@@ -81,7 +81,7 @@
 		<equals arg1="${project.artifactId}" arg2="submarine-cluster-core"/>
 	</condition>
 
-	<target name="library" if="has-code">
+	<target name="library" unless="has-no-api">
 		<require-entry jar="${files}-sources.jar" name="${public-class}.java"/>
 		<require-entry jar="${files}-javadoc.jar" name="${public-class}.html"/>
 		<zipfileset id="internal-pages" src="${files}-javadoc.jar" includes="**/internal/**"/>

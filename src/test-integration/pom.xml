@@ -46,6 +46,11 @@
 		</dependency>
 		<dependency>
 			<groupId>io.submarine</groupId>
+			<artifactId>submarine-cluster-raft</artifactId>
+			<scope>test</scope>
+		</dependency>
+		<dependency>
+			<groupId>io.submarine</groupId>
 			<artifactId>submarine-cluster-autoconfigure</artifactId>
 			<scope>test</scope>
 		</dependency>

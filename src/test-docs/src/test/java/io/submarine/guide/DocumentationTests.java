@@ -37,6 +37,9 @@ class DocumentationTests {
 
 	private static final Path ROOT = Path.of("../..").toAbsolutePath().normalize();
 
+	private static final List<String> MODULES = List.of("submarine-cluster-core", "submarine-cluster-raft",
+			"submarine-cluster-autoconfigure");
+
 	private static final Path README = ROOT.resolve("README.md");
 
 	private static final Path TUTORIAL = ROOT.resolve("docs/getting-started.md");
@@ -134,14 +137,13 @@ class DocumentationTests {
 	void diagramsNameClassesThatExist(Path page) throws IOException {
 		for (String block : blocks(page, "mermaid")) {
 			assertThat(block).containsPattern("^(flowchart|sequenceDiagram)\\s");
-			try (Stream<Path> core = Files.walk(ROOT.resolve("submarine-cluster-core/src/main/java"));
-					Stream<Path> autoconfigure = Files
-						.walk(ROOT.resolve("submarine-cluster-autoconfigure/src/main/java"))) {
-				List<String> known = Stream.concat(core, autoconfigure)
-					.map((file) -> file.getFileName().toString())
-					.toList();
-				assertThat(CLASS.matcher(block).results().map((found) -> found.group() + ".java")).isSubsetOf(known);
+			List<String> known = new ArrayList<>();
+			for (String module : MODULES) {
+				try (Stream<Path> files = Files.walk(ROOT.resolve(module).resolve("src/main/java"))) {
+					files.forEach((file) -> known.add(file.getFileName().toString()));
+				}
 			}
+			assertThat(CLASS.matcher(block).results().map((found) -> found.group() + ".java")).isSubsetOf(known);
 		}
 	}
 
@@ -182,7 +184,7 @@ class DocumentationTests {
 	 */
 	private static List<String> stringsInMainSources() throws IOException {
 		List<String> strings = new ArrayList<>();
-		for (String module : List.of("submarine-cluster-core", "submarine-cluster-autoconfigure")) {
+		for (String module : MODULES) {
 			try (Stream<Path> files = Files.walk(ROOT.resolve(module).resolve("src/main/java"))) {
 				for (Path file : files.filter((path) -> path.toString().endsWith(".java")).toList()) {
 					STRINGS.matcher(Files.readString(file))

@@ -2,7 +2,6 @@ package io.submarine.cluster.autoconfigure;
 
 import java.util.concurrent.CompletableFuture;
 
-import com.alipay.sofa.jraft.Node;
 import org.jspecify.annotations.Nullable;
 
 import io.submarine.cluster.Cluster;
@@ -11,7 +10,6 @@ import io.submarine.cluster.event.ClusterEventPublisher;
 import io.submarine.cluster.internal.event.ClusterEventListeners;
 import io.submarine.cluster.internal.instance.ClusterInstance;
 import io.submarine.cluster.internal.properties.ClusterName;
-import io.submarine.cluster.internal.server.replicated.JRaftClusterServer;
 import io.submarine.cluster.internal.setup.ClusterCloser;
 import io.submarine.cluster.internal.setup.DetectedInitializers;
 import io.submarine.cluster.internal.workbench.LockingInterpreterStarter;
@@ -154,18 +152,6 @@ public final class ClusterAutoConfiguration {
 	@ConditionalOnMissingBean
 	@Nullable ClusterServer clusterServer(Cluster cluster) {
 		return cluster.server().orElse(null);
-	}
-
-	/**
-	 * A read-only view of JRaft's node, for its state and its metrics.
-	 */
-	@Lazy
-	@Bean(name = "submarine.raftNode", destroyMethod = "")
-	@ConditionalOnBean({ ClusterInstance.class, ClusterServer.class })
-	@ConditionalOnMissingBean
-	@Nullable Node raftNode(ClusterInstance cluster) {
-		JRaftClusterServer server = cluster.raftServer();
-		return (server != null) ? server.node() : null;
 	}
 
 	@Lazy

@@ -19,7 +19,6 @@ import io.submarine.cluster.ClusterStartException;
 import io.submarine.cluster.ClusterView;
 import io.submarine.cluster.internal.check.Container;
 import io.submarine.cluster.internal.check.DeploymentCheck;
-import io.submarine.cluster.internal.check.JRaftVersion;
 import io.submarine.cluster.internal.check.PropertyCheck;
 import io.submarine.cluster.internal.check.SupportedLibraries;
 import io.submarine.cluster.internal.client.ClusterClient;
@@ -221,8 +220,7 @@ final class ClusterFactory implements BeanFactoryInitializer<ListableBeanFactory
 		// at runtime in an AOT-processed application.
 		SupportedLibraries.check();
 		if (processRole.server()) {
-			SupportedLibraries.checkForServer();
-			JRaftVersion.check(ClusterFactory.class.getClassLoader(), name, properties.untestedJraftVersion());
+			setup.checkServer();
 		}
 		EngineSettings settings = new EngineSettings(name, processRole, properties, options(name), setup, this.context);
 		LocalData local = new LocalData(name, this.environment, properties,

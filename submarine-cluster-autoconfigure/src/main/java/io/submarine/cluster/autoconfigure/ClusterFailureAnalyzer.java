@@ -9,7 +9,7 @@ import io.submarine.cluster.internal.integration.scheduling.SchedulerNameCheck;
 import io.submarine.cluster.internal.properties.ClusterName;
 import io.submarine.cluster.internal.properties.WorkbenchClusterProperties;
 import io.submarine.cluster.internal.protocol.LinkException;
-import io.submarine.cluster.internal.server.storage.ServerStartException;
+import io.submarine.cluster.internal.server.ServerStartException;
 import org.jspecify.annotations.Nullable;
 
 import org.springframework.beans.factory.BeanCreationException;

@@ -7,7 +7,6 @@ import java.util.function.Consumer;
 
 import com.alipay.sofa.jraft.option.NodeOptions;
 import com.alipay.sofa.jraft.option.RaftOptions;
-import io.submarine.cluster.internal.server.raft.RaftSettings;
 
 import org.springframework.util.backoff.BackOff;
 import org.springframework.util.backoff.ExponentialBackOff;
@@ -32,9 +31,9 @@ public final class ClusterOptions {
 
 	Duration listenerShutdownTimeout = Duration.ofSeconds(5);
 
-	private final List<Consumer<NodeOptions>> nodeOptions = new ArrayList<>();
+	final List<Consumer<NodeOptions>> nodeOptions = new ArrayList<>();
 
-	private final List<Consumer<RaftOptions>> raftOptions = new ArrayList<>();
+	final List<Consumer<RaftOptions>> raftOptions = new ArrayList<>();
 
 	ClusterOptions(String cluster) {
 		this.cluster = cluster;
@@ -111,13 +110,6 @@ public final class ClusterOptions {
 	 */
 	public void customizeRaft(Consumer<RaftOptions> customizer) {
 		this.raftOptions.add(customizer);
-	}
-
-	void applyTo(NodeOptions options) {
-		RaftSettings.customize(options, (node) -> {
-			this.raftOptions.forEach((customizer) -> customizer.accept(node.getRaftOptions()));
-			this.nodeOptions.forEach((customizer) -> customizer.accept(node));
-		});
 	}
 
 }

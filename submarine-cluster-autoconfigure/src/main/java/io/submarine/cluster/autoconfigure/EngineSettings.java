@@ -1,7 +1,6 @@
 package io.submarine.cluster.autoconfigure;
 
 import java.nio.file.Path;
-import java.util.List;
 import java.util.function.Supplier;
 
 import io.micrometer.observation.ObservationRegistry;
@@ -18,29 +17,22 @@ import io.submarine.cluster.internal.member.UsageSampler;
 import io.submarine.cluster.internal.properties.ClusterName;
 import io.submarine.cluster.internal.properties.ClusterProperties;
 import io.submarine.cluster.internal.properties.ClusterProperties.OnQuorumLoss;
+import io.submarine.cluster.internal.properties.RaftModule;
 import io.submarine.cluster.internal.properties.ServerAddresses;
 import io.submarine.cluster.internal.protocol.FormatLevel;
 import io.submarine.cluster.internal.protocol.Limits;
-import io.submarine.cluster.internal.protocol.LockTrust;
-import io.submarine.cluster.internal.security.ConnectionSecurity;
-import io.submarine.cluster.internal.server.replicated.ServerSettings;
 import io.submarine.cluster.internal.server.sql.LogSettings;
-import io.submarine.cluster.internal.server.storage.SnapshotPolicy;
 import io.submarine.cluster.internal.server.write.GroupCommit;
 import io.submarine.cluster.internal.setup.ApplicationDatabase;
 import io.submarine.cluster.internal.setup.ClusterCloser;
-import io.submarine.cluster.internal.setup.ClusterSecurity;
 import io.submarine.cluster.internal.setup.LocalData;
 import io.submarine.cluster.internal.setup.ModeSetup;
 import io.submarine.cluster.internal.sqllog.ClusterTables;
+import io.submarine.cluster.internal.state.ClusterState;
 import io.submarine.cluster.internal.state.DefaultLimits;
 import io.submarine.cluster.internal.test.TestHooks;
-import io.submarine.cluster.internal.transport.LinkSettings;
-import io.submarine.cluster.internal.transport.TransportSettings;
-import io.submarine.cluster.internal.transport.guard.PortLimits;
 import org.jspecify.annotations.Nullable;
 
-import org.springframework.boot.ssl.SslBundles;
 import org.springframework.context.ConfigurableApplicationContext;
 import org.springframework.util.unit.DataSize;
 
@@ -54,16 +46,12 @@ record EngineSettings(ClusterName name, ProcessRole role, ClusterProperties prop
 
 	private static final DataSize MAX_VALUE_SIZE = DataSize.ofMegabytes(1);
 
-	private static final int VALUES_PER_MESSAGE = 128;
-
-	private static final int MAX_CONNECTIONS = 1_000_000;
-
 	/**
 	 * Creates the mode. The {@code directory} is the server's data directory, or
 	 * {@code null} if this instance has none.
 	 */
 	InstanceMode mode(@Nullable Path directory, String clientName, LocalData local, ClusterCloser closer) {
-		return this.setup.createMode(() -> withServerList(directory),
+		return this.setup.createMode(() -> new ServerListMode(this.name, this.role, this.properties, this.setup, this).create(directory),
 				(tables) -> InstanceMode.withDatabase(log(clientName),
 						new ClusterTables(TestHooks.of(this.context).decorate(tables.store()), tables.earlier(),
 								tables.guard())),
@@ -72,17 +60,18 @@ record EngineSettings(ClusterName name, ProcessRole role, ClusterProperties prop
 				local, closer);
 	}
 
-	private InstanceMode withServerList(@Nullable Path directory) {
-		TransportSettings transport = transport();
-		return InstanceMode.withServerList((directory != null) ? server(directory) : null, transport);
-	}
-
 	private LogSettings log(String clientName) {
 		return checked(() -> new LogSettings(this.role.cluster(), this.setup.displayName(), self(),
 				this.role.server() ? null : clientName, limits(), Runtime.getRuntime().maxMemory(), writes(),
 				inHeap("topics.buffer-size", this.properties.topics().bufferSize()),
 				this.properties.onQuorumLoss() == OnQuorumLoss.DEGRADE, this.properties.startupTimeout(),
-				this.properties.restoreFrom(), FormatLevel.NEWEST));
+				this.properties.restoreFrom(), this::readDirectory, FormatLevel.NEWEST));
+	}
+
+	private ClusterState readDirectory(Path directory, String cluster, boolean databaseMode) {
+		RaftModule.require("Restoring the data directory " + directory,
+				"set %s to a backup file".formatted(this.name.property("restore-from")));
+		return ServerListMode.readDirectory(directory, cluster, databaseMode);
 	}
 
 	/**
@@ -95,22 +84,6 @@ record EngineSettings(ClusterName name, ProcessRole role, ClusterProperties prop
 				() -> usage(directory), this.properties.awaitQuorum(), this.properties.startupTimeout(),
 				this.properties.jobs().maxDelay(), this.properties.jobs().longRunThreshold(),
 				this.properties.jobs().maxConcurrentRuns());
-	}
-
-	private ServerSettings server(Path directory) {
-		return checked(() -> new ServerSettings(this.role.cluster(), this.setup.displayName(), self(),
-				this.setup.seeds(this.role), directory, bind(self()), this.properties.electionTimeout(),
-				this.properties.stallTimeout(), LockTrust.of(this.properties.heartbeatTimeout()),
-				this.properties.onQuorumLoss() == OnQuorumLoss.DEGRADE, limits(),
-				inHeap("topics.buffer-size", this.properties.topics().bufferSize()), snapshots(), writes(),
-				this.properties.minFreeDisk().toBytes(), this.properties.restoreFrom(), this.options::applyTo));
-	}
-
-	private SnapshotPolicy.Triggers snapshots() {
-		return new SnapshotPolicy.Triggers(SnapshotPolicy.Triggers.DEFAULT.interval(),
-				upTo(DataSize.ofGigabytes(64).toBytes(), "server.snapshot-log-size",
-						this.properties.server().snapshotLogSize().toBytes()),
-				SnapshotPolicy.Triggers.DEFAULT.replayCost());
 	}
 
 	private ClientSettings client(String memberName) {
@@ -140,55 +113,17 @@ record EngineSettings(ClusterName name, ProcessRole role, ClusterProperties prop
 		return new UsageSampler(this.properties.effectiveHeartbeatInterval(), UsageSampler.WINDOW, directory);
 	}
 
-	private TransportSettings transport() {
-		ConnectionSecurity security = new ClusterSecurity(this.name, this.setup.displayName(),
-				this.properties.security(), this.context.getBeanProvider(SslBundles.class).getIfAvailable(),
-				this.role.server() ? bind(self()) : null)
-			.forServerList(this.setup.seeds(this.role));
-		return checked(() -> new TransportSettings(new PortLimits(messageBytes(),
-				(int) upTo(MAX_CONNECTIONS, "server.max-connections-per-address",
-						this.properties.server().maxConnectionsPerAddress()),
-				(int) upTo(MAX_CONNECTIONS, "server.max-connections", this.properties.server().maxConnections())),
-				LinkSettings.DEFAULT, TestHooks.of(this.context).decorate(security), this.properties.environment()));
-	}
-
 	ClusterEventTemplate.Settings listeners(boolean virtualThreads, ObservationRegistry observations) {
 		return checked(() -> new ClusterEventTemplate.Settings(this.options.listenerBackOff,
 				this.options.listenerShutdownTimeout, virtualThreads, this.properties.operationTimeout(),
 				observations));
 	}
 
-	private ServerAddress self() {
+	ServerAddress self() {
 		return (this.role.self() != null) ? this.role.self() : ServerAddresses.EMBEDDED;
 	}
 
-	private ServerAddress bind(ServerAddress self) {
-		String bindAddress = this.role.bindAddress();
-		try {
-			if (bindAddress == null) {
-				return self;
-			}
-			ServerAddress bind = ServerAddress.parse(bindAddress);
-			if (!ServerAddresses.hasPort(bindAddress)) {
-				return new ServerAddress(bind.host(), self.port());
-			}
-			if (bind.port() == 0) {
-				throw new IllegalArgumentException(
-						"port 0 is not allowed, because other instances could not know the port");
-			}
-			return bind;
-		}
-		catch (IllegalArgumentException ex) {
-			throw new ClusterStartException(
-					"The value of %s is invalid: %s".formatted(this.name.property("bind-address"), ex.getMessage()),
-					("Specify a host name or IP address, such as '0.0.0.0' or '::'. To listen on another port than "
-							+ "the one in %s, append that port, as in '0.0.0.0:6060' or '[::]:6060'.")
-						.formatted(this.name.addressProperty()),
-					ex);
-		}
-	}
-
-	private Limits limits() {
+	Limits limits() {
 		ClusterProperties.Metadata metadata = this.properties.metadata();
 		if (metadata.maxValueSize().compareTo(MAX_VALUE_SIZE) > 0) {
 			throw new IllegalArgumentException(
@@ -212,7 +147,7 @@ record EngineSettings(ClusterName name, ProcessRole role, ClusterProperties prop
 			.build();
 	}
 
-	private GroupCommit.Limits writes() {
+	GroupCommit.Limits writes() {
 		DataSize pending = this.properties.server().maxPendingWriteSize();
 		return new GroupCommit.Limits(GroupCommit.Limits.DEFAULT.maxPending(),
 				(pending != null) ? inHeap("server.max-pending-write-size", pending)
@@ -220,20 +155,8 @@ record EngineSettings(ClusterName name, ProcessRole role, ClusterProperties prop
 				GroupCommit.Limits.DEFAULT.maxBatchBytes(), GroupCommit.Limits.DEFAULT.maxInFlight());
 	}
 
-	/**
-	 * Returns the maximum size of a network message. The limit leaves room for
-	 * {@link #VALUES_PER_MESSAGE} values of the maximum size, up to 64 MB. It is never
-	 * lower than the default, which a full batch of smaller writes needs.
-	 */
-	private int messageBytes() {
-		long values = this.properties.metadata().maxValueSize().toBytes() * VALUES_PER_MESSAGE;
-		long room = DataSize.ofMegabytes(1).toBytes();
-		return (int) Math.max(PortLimits.DEFAULT.messageBytes(),
-				Math.min(values + room, DataSize.ofMegabytes(64).toBytes()));
-	}
-
 	/** Returns a limit for memory in bytes, or 0 if it is not set. */
-	private long inHeap(String setting, @Nullable DataSize value) {
+	long inHeap(String setting, @Nullable DataSize value) {
 		long heap = Runtime.getRuntime().maxMemory();
 		if (value != null && value.toBytes() > heap) {
 			throw new IllegalArgumentException(
@@ -243,7 +166,7 @@ record EngineSettings(ClusterName name, ProcessRole role, ClusterProperties prop
 		return (value != null) ? positive(setting, value.toBytes()) : 0;
 	}
 
-	private long upTo(long max, String setting, long value) {
+	long upTo(long max, String setting, long value) {
 		if (value > max) {
 			throw new IllegalArgumentException(
 					"%s is %s, but must not exceed %s".formatted(this.name.property(setting), value, max));
@@ -259,7 +182,7 @@ record EngineSettings(ClusterName name, ProcessRole role, ClusterProperties prop
 		return value;
 	}
 
-	private <T> T checked(Supplier<T> settings) {
+	<T> T checked(Supplier<T> settings) {
 		try {
 			return settings.get();
 		}

@@ -7,7 +7,6 @@ import io.submarine.cluster.internal.check.ModuleVersions;
 import io.submarine.cluster.internal.check.SupportedLibraries;
 import io.submarine.cluster.internal.instance.ProcessRole;
 import io.submarine.cluster.internal.properties.ClusterName;
-import io.submarine.cluster.internal.server.replicated.Preloader;
 import io.submarine.cluster.internal.setup.ModeSetup;
 import io.submarine.cluster.internal.setup.PropertyBinder;
 
@@ -63,13 +62,13 @@ class OnClusterCondition extends SpringBootCondition implements ConfigurationCon
 			// match, and let ClusterFactory determine the role at runtime.
 			return ConditionOutcome.match(message.because("the role is not known during ahead-of-time processing"));
 		}
-		ProcessRole role = ModeSetup
-			.of(name, context.getEnvironment(), PropertyBinder.bind(name, context.getEnvironment()))
-			.role();
+		ModeSetup setup = ModeSetup.of(name, context.getEnvironment(),
+				PropertyBinder.bind(name, context.getEnvironment()));
+		ProcessRole role = setup.role();
 		if (role.server()) {
 			// Start preloading now, because this is the earliest point at which the
 			// instance is known to be a server.
-			Preloader.start(!role.embedded());
+			setup.prepareServer(role);
 		}
 		return new ConditionOutcome(role.server(),
 				message.because("%s: %s".formatted(role.server() ? "server" : "client", role.reason())));

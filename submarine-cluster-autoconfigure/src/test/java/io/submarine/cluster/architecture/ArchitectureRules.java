@@ -346,7 +346,7 @@ final class ArchitectureRules {
 					"internal.server.voters", "internal.transport.raft")))
 			.and()
 			// These classes declare the Node bean and the customizers of JRaft's options.
-			.haveNameNotMatching(".*\\.autoconfigure\\.Cluster(AutoConfiguration|Options)(\\$.*)?")
+			.haveNameNotMatching(".*\\.autoconfigure\\.(RaftNodeAutoConfiguration|ClusterOptions|ServerListMode)")
 			.should()
 			.dependOnClassesThat(resideInAnyPackage("com.alipay.."))
 			.because("a client is not a Raft node, and the rest must not change when the Raft library does;"
@@ -373,7 +373,7 @@ final class ArchitectureRules {
 
 	ArchRule onlyTheSetupCallsTheInstance() {
 		return noClasses().that()
-			.haveNameNotMatching(".*\\.Cluster(Parts|Factory|AutoConfiguration)(\\$.*)?")
+			.haveNameNotMatching(".*\\.(Cluster(Parts|Factory|AutoConfiguration)|RaftNodeAutoConfiguration)(\\$.*)?")
 			.and(not(belongToAnyOf(ClusterInstance.class)))
 			.should()
 			.accessTargetWhere(DescribedPredicate.describe("belongs to a ClusterInstance",

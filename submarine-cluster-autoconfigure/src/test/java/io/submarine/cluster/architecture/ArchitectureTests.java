@@ -17,6 +17,7 @@ import io.submarine.cluster.Cluster;
 import io.submarine.cluster.NotApplied;
 import io.submarine.cluster.autoconfigure.ClusterAutoConfiguration;
 import io.submarine.cluster.internal.instance.ClusterInstance;
+import io.submarine.cluster.internal.server.replicated.JRaftClusterServer;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.Arguments;
@@ -35,7 +36,8 @@ class ArchitectureTests {
 
 	private static final String WRONG_BASE = "io.submarine.cluster.architecture.wrong";
 
-	static final JavaClasses LIBRARY = importModulesOf(Cluster.class, ClusterAutoConfiguration.class);
+	static final JavaClasses LIBRARY = importModulesOf(Cluster.class, JRaftClusterServer.class,
+			ClusterAutoConfiguration.class);
 
 	private static final JavaClasses WRONG = new ClassFileImporter().importPackages(WRONG_BASE);
 
@@ -252,8 +254,9 @@ class ArchitectureTests {
 	}
 
 	@Test
-	void analyzedClassesIncludeBothModulesButNoTestCode() {
+	void analyzedClassesIncludeAllModulesButNoTestCode() {
 		assertThat(LIBRARY.contain(Cluster.class)).isTrue();
+		assertThat(LIBRARY.contain(JRaftClusterServer.class)).isTrue();
 		assertThat(LIBRARY.contain(ClusterAutoConfiguration.class)).isTrue();
 		assertThat(LIBRARY.contain(NotApplied.class)).isFalse();
 	}

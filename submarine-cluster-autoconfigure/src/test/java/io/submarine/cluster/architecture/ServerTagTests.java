@@ -11,6 +11,7 @@ import com.tngtech.archunit.core.domain.JavaClass;
 import com.tngtech.archunit.core.domain.JavaClasses;
 import com.tngtech.archunit.core.domain.JavaModifier;
 import io.submarine.cluster.NotApplied;
+import io.submarine.cluster.testing.Certificates;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
@@ -19,7 +20,7 @@ import org.springframework.core.annotation.AnnotatedElementUtils;
 import static org.assertj.core.api.Assertions.assertThat;
 
 /**
- * Keeps {@code mvn verify} quick. A test class of the core or the auto-configuration that
+ * Keeps {@code mvn verify} quick. A test class of the library that
  * starts a server or opens a port must be tagged, so that it runs only in the full
  * profile.
  */
@@ -39,7 +40,8 @@ class ServerTagTests {
 	/** Any change can make stored data unreadable, so the quick build must open it. */
 	private static final String STORED_DATA = "io.submarine.cluster.upgrade.RecordedReleaseTests";
 
-	private static final JavaClasses TESTS = ArchitectureTests.importModulesOf(NotApplied.class, ServerTagTests.class);
+	private static final JavaClasses TESTS = ArchitectureTests.importModulesOf(NotApplied.class, Certificates.class,
+			ServerTagTests.class);
 
 	@Test
 	void testsThatStartAServerAreTagged() {
@@ -56,7 +58,7 @@ class ServerTagTests {
 	}
 
 	@Test
-	void serversAreDetectedThroughTheFixturesOfBothModules() {
+	void serversAreDetectedThroughTheFixturesOfAllModules() {
 		assertThat(startsServer(TESTS.get("io.submarine.cluster.metadata.OneServerMetadataTests"))).isTrue();
 		assertThat(startsServer(TESTS.get("io.submarine.cluster.internal.integration.locking.ClusterLockedTests")))
 			.isTrue();

@@ -72,7 +72,7 @@ class ClusterAutoConfigurationTests {
 	Path directory;
 
 	private final ApplicationContextRunner runner = new ApplicationContextRunner()
-		.withConfiguration(AutoConfigurations.of(ClusterAutoConfiguration.class));
+		.withConfiguration(AutoConfigurations.of(ClusterAutoConfiguration.class, RaftNodeAutoConfiguration.class));
 
 	@Test
 	void applicationWithoutAServerListRunsAsASingleInstanceCluster() {

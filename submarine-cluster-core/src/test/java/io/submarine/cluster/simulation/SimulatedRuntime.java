@@ -12,8 +12,6 @@ import java.util.function.Consumer;
 import java.util.function.LongConsumer;
 import java.util.random.RandomGenerator;
 
-import com.alipay.sofa.jraft.Status;
-import com.alipay.sofa.jraft.error.RaftError;
 import org.jspecify.annotations.Nullable;
 
 import io.submarine.cluster.ServerAddress;
@@ -39,7 +37,6 @@ import io.submarine.cluster.internal.protocol.StreamReceiver;
 import io.submarine.cluster.internal.server.Instrumentation;
 import io.submarine.cluster.internal.server.liveness.Liveness;
 import io.submarine.cluster.internal.server.liveness.LogClock;
-import io.submarine.cluster.internal.server.raft.Proposal;
 import io.submarine.cluster.internal.server.read.PendingRead;
 import io.submarine.cluster.internal.server.read.ReadIndexSource;
 import io.submarine.cluster.internal.server.read.Replica;
@@ -187,8 +184,7 @@ final class SimulatedRuntime implements ClusterService, GroupCommit.Host, Livene
 		// JRaft fails the pending log entries before it reports the loss of leadership.
 		List<GroupCommit.LogEntry> inDoubt = List.copyOf(this.proposed);
 		this.proposed.clear();
-		inDoubt.forEach((entry) -> new Proposal(entry, this::notLeader)
-			.run(new Status(RaftError.EPERM, "Leader stepped down")));
+		inDoubt.forEach((entry) -> entry.failed(RequestRefusals.inDoubt("Leader stepped down")));
 		stopLeading();
 	}
 
@@ -359,10 +355,10 @@ final class SimulatedRuntime implements ClusterService, GroupCommit.Host, Livene
 	@Override
 	public boolean propose(GroupCommit.LogEntry entry, long inTerm) {
 		if (this.leader != this.server || inTerm != this.term) {
-			new Proposal(entry, this::notLeader).run(new Status(RaftError.EPERM, "Is not leader."));
+			entry.failed(notLeader());
 		}
 		else if (rejectsAtRandom()) {
-			new Proposal(entry, this::notLeader).run(new Status(RaftError.EBUSY, "Node is busy, has too many tasks."));
+			entry.failed(RequestRefusals.unavailable("the leader cannot write its Raft log to disk fast enough"));
 		}
 		else {
 			this.proposed.add(entry);

@@ -9,8 +9,9 @@ import java.util.function.Supplier;
 
 import javax.sql.DataSource;
 
+import io.submarine.cluster.ClusterServer;
 import io.submarine.cluster.internal.instance.ClusterInstance;
-import io.submarine.cluster.internal.server.replicated.JRaftClusterServer;
+import io.submarine.cluster.internal.properties.RaftModule;
 import org.jspecify.annotations.Nullable;
 
 import org.springframework.beans.BeansException;
@@ -61,6 +62,9 @@ final class Incarnation {
 			starting.setClassLoader(loader);
 			starting.getBeanFactory().setBeanClassLoader(loader);
 			starting.getBeanFactory().registerSingleton("submarine.testLinks", this.links);
+			if (RaftModule.isPresent()) {
+				starting.getBeanFactory().registerSingleton("submarine.testSockets", new Sockets(this.links));
+			}
 			// Spring calls this singleton after the bean that starts the server.
 			starting.getBeanFactory().registerSingleton("submarine.testStartup", new Pause());
 		});
@@ -140,7 +144,7 @@ final class Incarnation {
 		if (running != null) {
 			// The only server of a cluster could commit writes without any network.
 			for (ClusterInstance cluster : running.getBeansOfType(ClusterInstance.class).values()) {
-				JRaftClusterServer server = cluster.raftServer();
+				ClusterServer server = cluster.raftServer();
 				if (server != null) {
 					server.stop();
 				}

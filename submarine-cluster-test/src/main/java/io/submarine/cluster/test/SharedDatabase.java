@@ -2,12 +2,8 @@ package io.submarine.cluster.test;
 
 import java.sql.Connection;
 import java.sql.DriverManager;
-import java.sql.PreparedStatement;
-import java.sql.ResultSet;
 import java.sql.SQLException;
 import java.sql.Statement;
-import java.util.ArrayList;
-import java.util.List;
 import java.util.Map;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicReference;
@@ -15,10 +11,10 @@ import java.util.concurrent.atomic.AtomicReference;
 import javax.sql.DataSource;
 
 import io.submarine.cluster.autoconfigure.ClusterDataSource;
+import io.submarine.cluster.internal.jdbc.TestRows;
 import io.submarine.cluster.internal.properties.ClusterName;
 import io.submarine.cluster.internal.setup.ApplicationDatabase;
 import org.jspecify.annotations.Nullable;
-import org.slf4j.LoggerFactory;
 
 import org.springframework.boot.jdbc.DataSourceBuilder;
 import org.springframework.context.ConfigurableApplicationContext;
@@ -29,9 +25,6 @@ import org.springframework.util.ClassUtils;
 
 /** The application's database, which all instances of a test cluster share. */
 final class SharedDatabase {
-
-	private static final List<String> TABLES = List.of("submarine_log", "submarine_snapshot", "submarine_outbox",
-			"submarine_head");
 
 	private static final String DDL_AUTO = "spring.jpa.hibernate.ddl-auto";
 
@@ -110,47 +103,10 @@ final class SharedDatabase {
 	/** Removes the cluster's data after all instances have ended. */
 	void cleanUp() {
 		DataSource source = this.database;
-		try {
-			if (source != null) {
-				deleteRows(source);
-			}
-		}
-		catch (SQLException ex) {
-			// The test may already have stopped its database, or have dropped the tables.
-			LoggerFactory.getLogger(TestCluster.class)
-				.warn("Cannot delete the rows of the test cluster '{}' from the tables {}. Cause: {}", this.name,
-						TABLES, ex.getMessage());
+		if (source != null) {
+			TestRows.delete(source, this.name);
 		}
 		dropEmbeddedDatabase();
-	}
-
-	private void deleteRows(DataSource source) throws SQLException {
-		try (Connection connection = source.getConnection()) {
-			for (String table : TABLES) {
-				// With sql_safe_updates, MySQL rejects a DELETE that cannot use a key.
-				try (PreparedStatement delete = connection
-					.prepareStatement("DELETE FROM " + table + " WHERE name = ?")) {
-					for (String cluster : clustersIn(connection, table)) {
-						delete.setString(1, cluster);
-						delete.executeUpdate();
-					}
-				}
-			}
-		}
-	}
-
-	private List<String> clustersIn(Connection connection, String table) throws SQLException {
-		List<String> clusters = new ArrayList<>();
-		try (PreparedStatement query = connection
-			.prepareStatement("SELECT DISTINCT name FROM " + table + " WHERE name LIKE ?")) {
-			query.setString(1, "%" + this.name + "%");
-			try (ResultSet row = query.executeQuery()) {
-				while (row.next()) {
-					clusters.add(row.getString(1));
-				}
-			}
-		}
-		return clusters;
 	}
 
 	/** Spring Boot keeps an embedded H2 database until the JVM exits. */

@@ -29,7 +29,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 final class Shop implements AutoCloseable {
 
 	private static final Pattern STARTER = Pattern
-		.compile("submarine-cluster-(core|autoconfigure|spring-boot-starter)|jraft-core|netty-|protobuf-java");
+		.compile("submarine-cluster-(core|raft|autoconfigure|spring-boot-starter)|jraft-core|netty-|protobuf-java");
 
 	private final String name;
 

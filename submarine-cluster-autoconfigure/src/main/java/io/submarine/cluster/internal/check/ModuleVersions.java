@@ -7,14 +7,15 @@ import java.util.Collections;
 import java.util.SortedSet;
 import java.util.TreeSet;
 
+import io.submarine.cluster.internal.properties.RaftModule;
 import org.springframework.boot.diagnostics.AbstractFailureAnalyzer;
 import org.springframework.boot.diagnostics.FailureAnalysis;
 import org.springframework.core.io.UrlResource;
 import org.springframework.core.io.support.PropertiesLoaderUtils;
 
 /**
- * Checks that the core and the auto-configuration have the same version. The
- * auto-configuration uses internal types of the core, which can change in any release.
+ * Checks that the modules have the same version. They use internal types of the core,
+ * which can change in any release.
  * <p>
  * This class must not use any type of the core, not even an exception, because a core of
  * another version may not contain that type.
@@ -39,14 +40,19 @@ public final class ModuleVersions {
 	}
 
 	static void check(ClassLoader loader) {
+		compare(loader, AUTOCONFIGURE);
+		compare(loader, RaftModule.NAME);
+	}
+
+	private static void compare(ClassLoader loader, String module) {
 		SortedSet<String> core = versions(loader, CORE);
-		SortedSet<String> autoconfigure = versions(loader, AUTOCONFIGURE);
+		SortedSet<String> other = versions(loader, module);
 		// Classes that an IDE has compiled into a directory have no version.
-		if (!core.isEmpty() && !autoconfigure.isEmpty() && (core.size() > 1 || !core.equals(autoconfigure))) {
+		if (!core.isEmpty() && !other.isEmpty() && (core.size() > 1 || !core.equals(other))) {
 			throw new MismatchException(
 					("Submarine Cluster cannot start because the class path contains %s %s and %s %s."
 							+ " Both jars must have the same version.")
-						.formatted(CORE, String.join(", ", core), AUTOCONFIGURE, String.join(", ", autoconfigure)));
+						.formatted(CORE, String.join(", ", core), module, String.join(", ", other)));
 		}
 	}
 
@@ -87,7 +93,7 @@ public final class ModuleVersions {
 		protected FailureAnalysis analyze(Throwable rootFailure, MismatchException cause) {
 			return new FailureAnalysis(cause.getMessage(),
 					"Depend only on submarine-cluster-spring-boot-starter, and remove any version that your build sets for "
-							+ CORE + " or " + AUTOCONFIGURE + ". To find the source of each version, run"
+							+ "its modules. To find the source of each version, run"
 							+ " 'mvn dependency:tree -Dincludes=io.submarine' or 'gradle dependencies'.",
 					cause);
 		}

@@ -39,6 +39,8 @@ public final class SupportedLibraries {
 
 	private static volatile boolean supported;
 
+	private static volatile boolean transportSupported;
+
 	private SupportedLibraries() {
 	}
 
@@ -55,13 +57,20 @@ public final class SupportedLibraries {
 					"Run the application on a JVM.");
 		}
 		checkBoot(SpringBootVersion.getVersion());
-		checkNetty(LOADER);
-		checkServiceFiles(LOADER);
 		// Use a lambda instead of a method reference. A method reference would link the
 		// class here, outside the error handling in checkProtobuf.
 		checkProtobuf(() -> Messages.own());
 		JsonLibraryCheck.check(LOADER);
 		supported = true;
+	}
+
+	/** Checks the libraries that every instance of a server list needs. */
+	public static void checkTransport() {
+		if (!transportSupported) {
+			checkNetty(LOADER);
+			checkServiceFiles(LOADER);
+			transportSupported = true;
+		}
 	}
 
 	/**

@@ -12,7 +12,7 @@ import org.springframework.core.env.Environment;
 /**
  * Decides what a {@link Deployed} application does without an address. It uses its
  * database if it can, and otherwise fails, because each of its instances would form a
- * separate cluster.
+ * separate cluster. The same applies to any application without the {@link RaftModule}.
  * <p>
  * The default is not a property source, which would hide an address that is added later,
  * for example by {@code @PropertySource}.
@@ -36,8 +36,9 @@ public final class DefaultAddress {
 	 * {@code null} if that default does not apply.
 	 */
 	public static @Nullable String databaseName(ClusterName name, Environment environment) {
-		return (isMissing(name, environment) && Deployed.isMarked(environment) && obstacle(environment) == null)
-				? clusterName(environment) : null;
+		boolean mayRunAlone = !Deployed.isMarked(environment) && RaftModule.isPresent();
+		return (isMissing(name, environment) && !mayRunAlone && obstacle(environment) == null) ? clusterName(environment)
+				: null;
 	}
 
 	/** Fails if a deployed application would run as a single instance by accident. */

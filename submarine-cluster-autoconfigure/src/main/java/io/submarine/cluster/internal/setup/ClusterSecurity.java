@@ -18,7 +18,7 @@ import io.submarine.cluster.internal.security.ServerNames;
 import io.submarine.cluster.internal.security.SharedSecret;
 import io.submarine.cluster.internal.support.concurrent.Clock;
 import io.submarine.cluster.internal.support.concurrent.Loggers;
-import io.submarine.cluster.internal.transport.HostNames;
+import io.submarine.cluster.internal.support.HostNames;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 

@@ -1,7 +1,11 @@
 package io.submarine.cluster.internal.setup;
 
+import javax.sql.DataSource;
+
 import java.nio.file.Path;
 import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Function;
 import java.util.function.Supplier;
 import java.util.regex.Matcher;
@@ -16,6 +20,7 @@ import io.submarine.cluster.internal.jdbc.JdbcEarlierTables;
 import io.submarine.cluster.internal.jdbc.JdbcLogStore;
 import io.submarine.cluster.internal.jdbc.RestoreSignal;
 import io.submarine.cluster.internal.jdbc.StoredClusters;
+import io.submarine.cluster.internal.jdbc.TestRows;
 import io.submarine.cluster.internal.properties.ClusterName;
 import io.submarine.cluster.internal.properties.ClusterProperties;
 import io.submarine.cluster.internal.properties.DefaultAddress;
@@ -24,6 +29,7 @@ import io.submarine.cluster.internal.properties.ServerAddresses;
 import io.submarine.cluster.internal.sqllog.ClusterTables;
 import io.submarine.cluster.internal.support.concurrent.Clock;
 import io.submarine.cluster.internal.support.concurrent.Loggers;
+import io.submarine.cluster.internal.test.IsolatedCluster;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 
@@ -96,8 +102,8 @@ public record DatabaseSetup(ClusterName name, String databaseName, Environment e
 			ClusterCloser closer) {
 		boolean createSchema = this.properties.database()
 			.initializeSchema() == ClusterProperties.Database.InitializeSchema.ALWAYS;
-		JdbcLogStore store = new JdbcLogStore(rowKey(), createSchema, database::dataSource, database::runInitializers,
-				this.properties.startupTimeout(), Clock.SYSTEM);
+		JdbcLogStore store = new JdbcLogStore(rowKey(), createSchema, dataSource(database, closer),
+				database::runInitializers, this.properties.startupTimeout(), Clock.SYSTEM);
 		InMemoryClaim claim = closer.add(new InMemoryClaim(Path.of(directory() + ".in-memory")));
 		store.checkUrlWith((url) -> checkEmbedded(url, claim));
 		JdbcEarlierTables earlier = new JdbcEarlierTables(store, rowKey(), this.name.cluster(), Clock.SYSTEM);
@@ -105,6 +111,22 @@ public record DatabaseSetup(ClusterName name, String databaseName, Environment e
 				new DatabaseCreationGuard(this.name, rowKey(), this.environment,
 						RestoreSignal.protecting(store, rowKey(), Clock.SYSTEM), new StoredClusters(store, earlier),
 						local)));
+	}
+
+	private Supplier<DataSource> dataSource(ApplicationDatabase database, ClusterCloser closer) {
+		String temporary = this.environment.getProperty(IsolatedCluster.TEMPORARY);
+		if (temporary == null || !this.databaseName.startsWith(temporary)) {
+			return database::dataSource;
+		}
+		// The bean cannot be looked up while the context is closing.
+		AtomicReference<DataSource> used = new AtomicReference<>();
+		closer.add(() -> Optional.ofNullable(used.get())
+			.ifPresent((source) -> TestRows.delete(source, this.databaseName)));
+		return () -> {
+			DataSource source = database.dataSource();
+			used.set(source);
+			return source;
+		};
 	}
 
 	private void checkEmbedded(String url, InMemoryClaim claim) {

@@ -15,7 +15,7 @@ import java.util.stream.Stream;
 
 import io.submarine.cluster.ServerAddress;
 import io.submarine.cluster.internal.support.concurrent.Loggers;
-import io.submarine.cluster.internal.transport.HostNames;
+import io.submarine.cluster.internal.support.HostNames;
 
 /**
  * Resolves host names and determines which addresses belong to this machine.

@@ -10,7 +10,7 @@ import io.submarine.cluster.internal.properties.ClusterProperties;
 import io.submarine.cluster.internal.properties.DefaultAddress;
 import io.submarine.cluster.internal.properties.Deployed;
 import io.submarine.cluster.internal.properties.ServerAddresses;
-import io.submarine.cluster.internal.server.storage.StoredServer;
+import io.submarine.cluster.internal.server.StoredServer;
 import io.submarine.cluster.internal.support.concurrent.Loggers;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;

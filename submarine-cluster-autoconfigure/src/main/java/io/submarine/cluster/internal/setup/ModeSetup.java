@@ -8,11 +8,13 @@ import java.util.function.Supplier;
 import io.submarine.cluster.ClusterStartException;
 import io.submarine.cluster.ServerAddress;
 import io.submarine.cluster.internal.check.DeploymentCheck;
+import io.submarine.cluster.internal.check.SupportedLibraries;
 import io.submarine.cluster.internal.instance.InstanceMode;
 import io.submarine.cluster.internal.instance.ProcessRole;
 import io.submarine.cluster.internal.properties.ClusterName;
 import io.submarine.cluster.internal.properties.ClusterProperties;
 import io.submarine.cluster.internal.properties.DefaultAddress;
+import io.submarine.cluster.internal.properties.RaftModule;
 import io.submarine.cluster.internal.properties.ServerAddresses;
 import io.submarine.cluster.internal.sqllog.ClusterTables;
 import org.jspecify.annotations.Nullable;
@@ -29,8 +31,14 @@ public interface ModeSetup {
 	static ModeSetup of(ClusterName name, Environment environment, ClusterProperties properties) {
 		String property = name.addressProperty();
 		String database = databaseName(name, environment);
-		return (database != null) ? new DatabaseSetup(name, database, environment, properties)
-				: new ServerListSetup(name, ServerAddresses.read(environment, property), environment, properties);
+		if (database != null) {
+			return new DatabaseSetup(name, database, environment, properties);
+		}
+		List<ServerAddress> servers = ServerAddresses.read(environment, property);
+		RaftModule.require(servers.isEmpty() ? "Running as a single instance" : "The server list in " + property,
+				"set %s to 'database:<name>'".formatted(property));
+		SupportedLibraries.checkTransport();
+		return new ServerListSetup(name, servers, environment, properties);
 	}
 
 	/**
@@ -71,6 +79,14 @@ public interface ModeSetup {
 	 * user has configured, if this mode has such a name.
 	 */
 	String displayName();
+
+	/** Starts loading the libraries that a server needs in the background. */
+	default void prepareServer(ProcessRole role) {
+	}
+
+	/** Fails if the class path does not suit a server. */
+	default void checkServer() {
+	}
 
 	/**
 	 * Returns whether the {@code self} property of the submarine cluster is also valid in

@@ -14,7 +14,7 @@ import io.submarine.cluster.internal.instance.QuorumWait;
 import io.submarine.cluster.internal.properties.ClusterName;
 import io.submarine.cluster.internal.properties.ClusterProperties.Role;
 import io.submarine.cluster.internal.properties.ServerAddresses;
-import io.submarine.cluster.internal.server.storage.StoredServer;
+import io.submarine.cluster.internal.server.StoredServer;
 import io.submarine.cluster.internal.support.concurrent.Clock;
 import io.submarine.cluster.internal.support.concurrent.LogLimiter;
 import io.submarine.cluster.internal.support.concurrent.Loggers;

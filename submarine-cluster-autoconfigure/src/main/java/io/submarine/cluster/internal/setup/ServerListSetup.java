@@ -8,12 +8,15 @@ import java.util.function.Supplier;
 
 import io.submarine.cluster.ServerAddress;
 import io.submarine.cluster.internal.check.DeploymentCheck;
+import io.submarine.cluster.internal.check.JRaftVersion;
+import io.submarine.cluster.internal.check.SupportedLibraries;
 import io.submarine.cluster.internal.instance.InstanceMode;
 import io.submarine.cluster.internal.instance.ProcessRole;
 import io.submarine.cluster.internal.properties.ClusterName;
 import io.submarine.cluster.internal.properties.ClusterProperties;
 import io.submarine.cluster.internal.properties.DefaultAddress;
 import io.submarine.cluster.internal.properties.ServerAddresses;
+import io.submarine.cluster.internal.server.replicated.Preloader;
 import io.submarine.cluster.internal.sqllog.ClusterTables;
 import org.jspecify.annotations.Nullable;
 
@@ -39,6 +42,17 @@ record ServerListSetup(ClusterName name, List<ServerAddress> servers, Environmen
 				() -> new ServerListRoleResolver(this.name, new LocalAddresses(), this.properties.dataDir(),
 						this.properties.bindAddress(), NAME_TIMEOUT)
 					.resolve(this.servers, this.properties.role(), this.properties.self()));
+	}
+
+	@Override
+	public void prepareServer(ProcessRole role) {
+		Preloader.start(!role.embedded());
+	}
+
+	@Override
+	public void checkServer() {
+		SupportedLibraries.checkForServer();
+		JRaftVersion.check(ServerListSetup.class.getClassLoader(), this.name, this.properties.untestedJraftVersion());
 	}
 
 	@Override

@@ -12,6 +12,7 @@ import io.submarine.cluster.internal.integration.outbox.OutboxNames;
 import io.submarine.cluster.internal.properties.ClusterName;
 import io.submarine.cluster.internal.properties.ClusterProperties;
 import io.submarine.cluster.internal.properties.InterpreterProperties;
+import io.submarine.cluster.internal.properties.RaftModule;
 import io.submarine.cluster.internal.properties.ServerAddresses;
 
 import org.springframework.core.env.ConfigurableEnvironment;
@@ -21,9 +22,13 @@ import org.springframework.core.env.MapPropertySource;
  * Provides property overrides that isolate a test or a build step from production. Each
  * configured cluster is replaced by an empty single-instance cluster on the loopback
  * interface. The application then needs no production-only settings, and does not access
- * the configured servers, data directories or secrets.
+ * the configured servers, data directories or secrets. Without the
+ * {@link RaftModule}, each cluster uses the application's database under a random name.
  */
 public final class IsolatedCluster {
+
+	/** The property with the prefix of the names whose rows are deleted at shutdown. */
+	public static final String TEMPORARY = "submarine-temporary-cluster";
 
 	private static final List<String> CLEARED = List.of("security.secret", "security.secret-file",
 			"security.ssl.bundle", "security.ssl.server-names");
@@ -34,8 +39,9 @@ public final class IsolatedCluster {
 	 */
 	private static final List<String> NAMES = List.of("environment", "member.id", "member.host", "member.port");
 
-	private final Path directory = Path.of(System.getProperty("java.io.tmpdir"),
-			"submarine-cluster-" + UUID.randomUUID());
+	private final String name = "test-" + UUID.randomUUID();
+
+	private final Path directory = Path.of(System.getProperty("java.io.tmpdir"), "submarine-cluster-" + this.name);
 
 	/**
 	 * Returns the temporary directory in which the isolated servers store their data. The
@@ -53,13 +59,19 @@ public final class IsolatedCluster {
 		CLEARED.forEach((name) -> properties.put(ClusterProperties.PREFIX + "." + name, ""));
 		properties.put(ClusterProperties.PREFIX + ".security.mode", "auto");
 		for (ClusterName cluster : ClusterName.values()) {
-			properties.put(cluster.addressProperty(),
-					cluster.isWanted(environment) ? ServerAddresses.SINGLE_INSTANCE : "");
+			String address = RaftModule.isPresent() ? ServerAddresses.SINGLE_INSTANCE
+					: "database:%s-%s".formatted(this.name, cluster.cluster());
+			properties.put(cluster.addressProperty(), cluster.isWanted(environment) ? address : "");
 			properties.put(cluster.property("role"), "auto");
 			properties.put(cluster.property("bind-address"), "127.0.0.1");
 			properties.put(cluster.property("data-dir"), this.directory.toString());
-			properties.put(cluster.property("self"), "");
+			properties.put(cluster.property("self"), RaftModule.isPresent() ? "" : "127.0.0.1");
 			properties.put(cluster.property("restore-from"), "");
+		}
+		if (!RaftModule.isPresent()) {
+			properties.put(TEMPORARY, this.name);
+			// An embedded database is fine for a test, even if the build runs in a pod.
+			properties.put("spring.main.cloud-platform", "none");
 		}
 		PropertyCheck check = new PropertyCheck(environment);
 		names.stream().filter((name) -> check.unresolved(name) != null).forEach((name) -> properties.put(name, ""));

@@ -1,6 +1,5 @@
 package io.submarine.cluster.internal.test;
 
-import io.submarine.cluster.internal.security.ConnectionSecurity;
 import io.submarine.cluster.internal.sqllog.LogStore;
 
 import org.springframework.beans.factory.BeanFactory;
@@ -13,11 +12,6 @@ public class TestHooks {
 
 	public static TestHooks of(BeanFactory beans) {
 		return beans.getBeanProvider(TestHooks.class).getIfAvailable(TestHooks::new);
-	}
-
-	/** Decorates the component that sets up every socket of a server list. */
-	public ConnectionSecurity decorate(ConnectionSecurity security) {
-		return security;
 	}
 
 	/** Decorates the access to the log in database mode. */

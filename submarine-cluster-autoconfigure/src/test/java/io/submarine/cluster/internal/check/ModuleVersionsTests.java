@@ -47,6 +47,15 @@ class ModuleVersionsTests {
 	}
 
 	@Test
+	void raftModuleOfAnotherVersionIsRejected() throws IOException {
+		add("core", "0.1.0");
+		add("autoconfigure", "0.1.0");
+		add("raft", "0.1.1");
+		assertThatExceptionOfType(ModuleVersions.MismatchException.class).isThrownBy(this::check)
+			.withMessageContaining("submarine-cluster-core 0.1.0 and submarine-cluster-raft 0.1.1");
+	}
+
+	@Test
 	void twoVersionsOfBothModulesAreRejected() throws IOException {
 		add("core", "0.1.0");
 		add("autoconfigure", "0.2.0");

@@ -18,7 +18,7 @@ import io.submarine.cluster.internal.instance.OwnNameCheck;
 import io.submarine.cluster.internal.instance.ProcessRole;
 import io.submarine.cluster.internal.properties.ClusterName;
 import io.submarine.cluster.internal.properties.ClusterProperties.Role;
-import io.submarine.cluster.internal.server.storage.CheckedProperties;
+import io.submarine.cluster.internal.server.CheckedProperties;
 import io.submarine.cluster.internal.support.concurrent.Scheduler;
 import io.submarine.cluster.internal.transport.raft.PeerIds;
 import org.jspecify.annotations.Nullable;

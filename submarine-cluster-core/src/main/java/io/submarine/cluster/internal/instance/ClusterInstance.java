@@ -30,7 +30,6 @@ import io.submarine.cluster.internal.member.HeartbeatSettings;
 import io.submarine.cluster.internal.member.UsageSampler;
 import io.submarine.cluster.internal.outbox.Outboxes;
 import io.submarine.cluster.internal.protocol.Connector;
-import io.submarine.cluster.internal.server.replicated.JRaftClusterServer;
 import io.submarine.cluster.internal.stats.MonitoredServer;
 import io.submarine.cluster.internal.store.TransientEntries;
 import io.submarine.cluster.internal.support.concurrent.Loggers;
@@ -259,7 +258,7 @@ public final class ClusterInstance implements EventSource {
 	}
 
 	/** Returns the Raft server, or {@code null} for a client and in database mode. */
-	public @Nullable JRaftClusterServer raftServer() {
+	public @Nullable MonitoredServer raftServer() {
 		return this.mode.raftServer();
 	}
 

@@ -1,5 +1,7 @@
 package io.submarine.cluster.internal.protocol;
 
+import java.time.Duration;
+
 /**
  * The limits that no configuration can raise. The state machine enforces them, and a
  * caller checks them first, so that it never builds a request that exhausts its heap.
@@ -21,6 +23,11 @@ public final class RequestLimits {
 	/** The reason for rejecting a value or an event that exceeds {@link #VALUE_BYTES}. */
 	public static final String VALUE_TOO_LARGE = "its size exceeds submarine.cluster.metadata.max-value-size "
 			+ "(65536 bytes by default), and even the highest possible setting of " + VALUE_BYTES + " bytes";
+
+	/** The period in which a connection may cancel {@link #CANCELLATIONS} open streams. */
+	public static final Duration CANCELLATION_WINDOW = Duration.ofSeconds(10);
+
+	public static final int CANCELLATIONS = 500;
 
 	private RequestLimits() {
 	}

@@ -1,16 +1,22 @@
 package io.submarine.cluster.internal.server;
 
+import java.io.IOException;
+import java.io.OutputStream;
+import java.io.UncheckedIOException;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.Executor;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.BooleanSupplier;
+import java.util.zip.CRC32;
+import java.util.zip.CheckedOutputStream;
+import java.util.zip.Checksum;
 
 import org.jspecify.annotations.Nullable;
 
 import io.submarine.cluster.internal.protocol.StateChecksum;
-import io.submarine.cluster.internal.server.storage.SnapshotFiles;
 import io.submarine.cluster.internal.state.ClusterState;
+import io.submarine.cluster.internal.state.SnapshotWriter;
 
 /**
  * Computes checksums of the state for a comparison with other servers.
@@ -149,9 +155,24 @@ public final class StateChecksums {
 					known.subList(Math.max(0, known.size() + 1 - HISTORY), known.size()));
 			kept.add(StateChecksum.newBuilder()
 				.setIndex(next.index)
-				.setChecksum(SnapshotFiles.checksum(next.state))
+				.setChecksum(checksum(next.state))
 				.build());
 			this.checksums = List.copyOf(kept);
+		}
+	}
+
+	/**
+	 * Equal states produce identical snapshots. The blocks of a snapshot embed CRC32C
+	 * checksums, which an outer checksum of the same type could cancel out.
+	 */
+	private static int checksum(ClusterState state) {
+		Checksum checksum = new CRC32();
+		try {
+			SnapshotWriter.write(state, new CheckedOutputStream(OutputStream.nullOutputStream(), checksum));
+			return (int) checksum.getValue();
+		}
+		catch (IOException ex) {
+			throw new UncheckedIOException(ex);
 		}
 	}
 

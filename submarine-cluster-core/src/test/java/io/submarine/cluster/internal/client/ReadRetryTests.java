@@ -14,9 +14,9 @@ import io.submarine.cluster.internal.protocol.Query;
 import io.submarine.cluster.internal.protocol.QueryReply;
 import io.submarine.cluster.internal.protocol.ScanRequest;
 import io.submarine.cluster.internal.support.concurrent.SimulatedScheduler;
-import io.submarine.cluster.internal.transport.StreamInbox;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.mockito.Mockito.mock;
 
 /** Tests how long reads wait while a server does not respond. */
 class ReadRetryTests {
@@ -69,7 +69,7 @@ class ReadRetryTests {
 
 	@Test
 	void scanLeavesAFrozenServerLongBeforeItsTimeout() {
-		this.client.scan(ScanRequest.getDefaultInstance(), new StreamInbox<>());
+		this.client.scan(ScanRequest.getDefaultInstance(), mock());
 		this.time.advance(Duration.ofMillis(1));
 		ScriptedServer frozen = scanned().getFirst();
 		this.servers.script((server, request) -> (server == frozen) ? Fault.SILENT : Fault.NONE);

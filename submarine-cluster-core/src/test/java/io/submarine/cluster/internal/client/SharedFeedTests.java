@@ -19,12 +19,12 @@ import io.submarine.cluster.internal.protocol.LinkException;
 import io.submarine.cluster.internal.protocol.MemberKeys;
 import io.submarine.cluster.internal.protocol.Operation;
 import io.submarine.cluster.internal.protocol.Publish;
+import io.submarine.cluster.internal.protocol.RequestLimits;
 import io.submarine.cluster.internal.protocol.StreamCall;
 import io.submarine.cluster.internal.protocol.StreamReceiver;
 import io.submarine.cluster.internal.protocol.Transaction;
 import io.submarine.cluster.internal.state.ClusterState;
 import io.submarine.cluster.internal.support.concurrent.SimulatedScheduler;
-import io.submarine.cluster.internal.transport.guard.PortLimits;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
@@ -90,9 +90,9 @@ class SharedFeedTests {
 			String key = "k/" + (1000 + i);
 			new Reader(now(key), true);
 			put(key, "v");
-			this.time.advance(PortLimits.WINDOW.dividedBy(1000));
+			this.time.advance(RequestLimits.CANCELLATION_WINDOW.dividedBy(1000));
 		}
-		assertThat(this.server.requests).hasSizeLessThan(PortLimits.CANCELLATIONS_PER_WINDOW);
+		assertThat(this.server.requests).hasSizeLessThan(RequestLimits.CANCELLATIONS);
 	}
 
 	@Test

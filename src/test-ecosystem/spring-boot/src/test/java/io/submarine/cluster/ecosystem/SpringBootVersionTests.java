@@ -18,6 +18,7 @@ import io.submarine.cluster.autoconfigure.ClusterAutoConfiguration;
 import io.submarine.cluster.event.ClusterEventListener;
 import io.submarine.cluster.event.ClusterEventPublisher;
 import io.submarine.cluster.event.ClusterEventType;
+import io.submarine.cluster.internal.server.replicated.JRaftClusterServer;
 import io.submarine.cluster.lock.ClusterLock;
 import io.submarine.cluster.lock.ClusterLocked;
 import io.submarine.cluster.metadata.ClusterMetadataOperations;
@@ -190,6 +191,7 @@ class SpringBootVersionTests {
 	void everyReferencedMethodAndFieldExistsInTheSelectedDependencyVersions() {
 		JavaClasses library = new ClassFileImporter()
 			.importUrls(List.of(Cluster.class.getProtectionDomain().getCodeSource().getLocation(),
+					JRaftClusterServer.class.getProtectionDomain().getCodeSource().getLocation(),
 					ClusterAutoConfiguration.class.getProtectionDomain().getCodeSource().getLocation()));
 		assertThat(library.size()).isGreaterThan(500);
 		assertThat(library.stream()

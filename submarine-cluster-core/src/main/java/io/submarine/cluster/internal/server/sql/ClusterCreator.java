@@ -10,8 +10,7 @@ import io.submarine.cluster.internal.protocol.Command;
 import io.submarine.cluster.internal.protocol.CommandBatch;
 import io.submarine.cluster.internal.protocol.Configure;
 import io.submarine.cluster.internal.server.InitialState;
-import io.submarine.cluster.internal.server.storage.SnapshotFiles;
-import io.submarine.cluster.internal.server.storage.StoredServer;
+import io.submarine.cluster.internal.server.StoredServer;
 import io.submarine.cluster.internal.sqllog.LogStore;
 import io.submarine.cluster.internal.sqllog.RowId;
 import io.submarine.cluster.internal.state.ClusterState;
@@ -79,8 +78,9 @@ record ClusterCreator(LogContext context) {
 		// The directory of one of several servers may lack acknowledged writes.
 		boolean singleInstance = Files.isDirectory(file)
 				&& StoredServer.read(file).filter(StoredServer::wasAlone).isPresent();
-		return InitialState.readBackup(file, settings.cluster(), settings.displayName(),
-				new SnapshotFiles(settings.cluster(), settings.formatLevel()), !singleInstance);
+		return new InitialState(file, settings.cluster(), settings.displayName(), settings.formatLevel(),
+				settings.directories())
+			.read(file, !singleInstance);
 	}
 
 }

@@ -7,6 +7,7 @@ import org.jspecify.annotations.Nullable;
 
 import io.submarine.cluster.ServerAddress;
 import io.submarine.cluster.internal.protocol.Limits;
+import io.submarine.cluster.internal.server.InitialState;
 import io.submarine.cluster.internal.server.write.GroupCommit;
 
 /**
@@ -24,11 +25,12 @@ import io.submarine.cluster.internal.server.write.GroupCommit;
  * @param localReadsDuringOutage whether local reads are served while the database is down
  * @param startupTimeout how long the startup waits for the database
  * @param restoreFrom the backup from which a new cluster is created
+ * @param directories reads that backup if it is a data directory
  * @param formatLevel the highest format level that this instance can apply
  */
 public record LogSettings(String cluster, String displayName, ServerAddress self, @Nullable String clientName,
 		Limits limits, long heapBytes, GroupCommit.Limits writes, long topicBufferBytes, boolean localReadsDuringOutage,
-		Duration startupTimeout, @Nullable Path restoreFrom, int formatLevel) {
+		Duration startupTimeout, @Nullable Path restoreFrom, InitialState.DirectoryReader directories, int formatLevel) {
 
 	boolean isClient() {
 		return this.clientName != null;

@@ -58,7 +58,9 @@ public final class LogInstance {
 		this.server = new LogServer(
 				new LogSettings("test", "test", address, options.client ? host : null, options.limits,
 						options.heapBytes, GroupCommit.Limits.DEFAULT, 4 << 20, options.localReadsDuringOutage,
-						Duration.ofSeconds(10), null, options.formatLevel),
+						Duration.ofSeconds(10), null, (directory, cluster, databaseMode) -> {
+							throw new AssertionError("No directory is restored");
+						}, options.formatLevel),
 				new ClusterTables(this.store, new NoEarlierTables(), CreationGuard.NONE), this.scheduler, () -> {
 				});
 		this.client = new RoutedClusterClient(ClientSettings.of("test", host, List.of(new ServerAddress(host, 0))),
