@@ -353,7 +353,7 @@ class TicketLocksTests {
 				(event) -> {
 				})
 			.acquire("x");
-		nanos.set(LockQueue.BRIEF_HOLD.toNanos());
+		nanos.set(LockTurn.BRIEF_HOLD.toNanos());
 		CompletableFuture<Void> told = new CompletableFuture<>();
 		lock.onLost(() -> told.complete(null));
 		if (when.startsWith("while")) {

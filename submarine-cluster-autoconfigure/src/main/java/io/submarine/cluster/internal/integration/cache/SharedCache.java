@@ -7,11 +7,11 @@ import java.util.function.BooleanSupplier;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
 
+import io.submarine.cluster.internal.integration.cache.CacheLoads.Load;
 import io.submarine.cluster.internal.support.caller.CurrentTransaction;
 import org.jspecify.annotations.Nullable;
 
 import org.springframework.cache.Cache;
-import org.springframework.cache.interceptor.AbstractCacheInvoker;
 import org.springframework.cache.support.NoOpCache;
 import org.springframework.util.ClassUtils;
 
@@ -29,8 +29,6 @@ import org.springframework.util.ClassUtils;
  */
 final class SharedCache implements Cache {
 
-	private static final StackWalker STACK = StackWalker.getInstance(StackWalker.Option.RETAIN_CLASS_REFERENCE);
-
 	private static final boolean CAFFEINE = Stream
 		.of("org.springframework.cache.caffeine.CaffeineCache", "com.github.benmanes.caffeine.cache.Cache")
 		.allMatch((name) -> ClassUtils.isPresent(name, SharedCache.class.getClassLoader()));
@@ -39,6 +37,8 @@ final class SharedCache implements Cache {
 
 	private final CacheEvictions evictions;
 
+	private final CacheLoads loads;
+
 	private volatile boolean used;
 
 	private final AtomicReference<@Nullable Load> miss = new AtomicReference<>();
@@ -46,6 +46,7 @@ final class SharedCache implements Cache {
 	SharedCache(Cache local, CacheEvictions evictions) {
 		this.local = local;
 		this.evictions = evictions;
+		this.loads = new CacheLoads(local, evictions);
 	}
 
 	static Cache of(Cache local, CacheEvictions evictions) {
@@ -79,7 +80,7 @@ final class SharedCache implements Cache {
 
 	@Override
 	public @Nullable CompletableFuture<?> retrieve(Object key) {
-		Load load = this.used ? null : beginMiss(key);
+		Load load = this.used ? null : this.loads.beginMiss(key);
 		CompletableFuture<?> lookup = found(key, forReading(key).retrieve(key));
 		// A cache that looks up values asynchronously reports a miss through the future.
 		return (lookup == null) ? null : lookup.thenApply((value) -> {
@@ -110,7 +111,7 @@ final class SharedCache implements Cache {
 	}
 
 	private <T> @Nullable T found(Object key, @Nullable T value) {
-		Load load = (value == null && !this.used) ? beginMiss(key) : null;
+		Load load = (value == null && !this.used) ? this.loads.beginMiss(key) : null;
 		if (value == null && (load == null || !load.annotated())) {
 			this.evictions.missed(getName(), key);
 		}
@@ -123,10 +124,10 @@ final class SharedCache implements Cache {
 	public <T> @Nullable T get(Object key, Callable<T> loader) {
 		AtomicReference<@Nullable Load> load = new AtomicReference<>();
 		T value = forReading(key).get(key, () -> {
-			load.set(beginLoad(key));
+			load.set(this.loads.beginLoad(key));
 			return loader.call();
 		});
-		endLoad(load.get());
+		this.loads.endLoad(load.get());
 		return value;
 	}
 
@@ -134,9 +135,9 @@ final class SharedCache implements Cache {
 	public <T> CompletableFuture<T> retrieve(Object key, Supplier<CompletableFuture<T>> loader) {
 		AtomicReference<@Nullable Load> load = new AtomicReference<>();
 		return forReading(key).retrieve(key, () -> {
-			load.set(beginLoad(key));
+			load.set(this.loads.beginLoad(key));
 			return loader.get();
-		}).whenComplete((value, failure) -> endLoad(load.get()));
+		}).whenComplete((value, failure) -> this.loads.endLoad(load.get()));
 	}
 
 	@Override
@@ -145,10 +146,10 @@ final class SharedCache implements Cache {
 		Load load = this.miss.getAndSet(null);
 		if (load != null && load.annotated() && load.key().equals(key)) {
 			forTransaction(key).put(key, value);
-			endLoad(load);
+			this.loads.endLoad(load);
 		}
 		else if (CurrentTransaction.frame() != null && !CacheEvictions.isLocalOnly()) {
-			putAfterCommit(key, value, (load != null && load.key().equals(key)) ? load : beginLoad(key));
+			putAfterCommit(key, value, (load != null && load.key().equals(key)) ? load : this.loads.beginLoad(key));
 			this.evictions.send(getName(), key);
 		}
 		else {
@@ -156,7 +157,7 @@ final class SharedCache implements Cache {
 			this.local.put(key, value);
 			if (load != null && load.key().equals(key)) {
 				// The value may have been loaded. This put accounts for one change.
-				evictIfChanged(new Load(key, load.version() + 1, false));
+				this.loads.evictIfChanged(new Load(key, load.version() + 1, false));
 			}
 			this.evictions.send(getName(), key);
 		}
@@ -171,7 +172,7 @@ final class SharedCache implements Cache {
 		PendingCorrections.once((committed) -> {
 			if (committed && expected.version() == this.evictions.versions.current(getName(), key)) {
 				CacheEvictions.locally(() -> this.local.put(key, value));
-				evictIfChanged(expected);
+				this.loads.evictIfChanged(expected);
 			}
 		});
 		beforeChange(key, () -> holds(key, value));
@@ -184,50 +185,10 @@ final class SharedCache implements Cache {
 		// object if the value was loaded asynchronously.
 		Load first = this.miss.getAndSet(null);
 		Long missed = this.evictions.takeMiss(getName(), key);
-		Load seen = (first != null && first.key().equals(key)) ? first : beginLoad(key);
+		Load seen = (first != null && first.key().equals(key)) ? first : this.loads.beginLoad(key);
 		ValueWrapper present = forTransaction(key).putIfAbsent(key, value);
-		endLoad((present != null) ? null : (missed != null) ? new Load(key, missed, false) : seen);
+		this.loads.endLoad((present != null) ? null : (missed != null) ? new Load(key, missed, false) : seen);
 		return present;
-	}
-
-	private Load beginLoad(Object key) {
-		return new Load(key, this.evictions.versions.ofLoad(getName(), key), false);
-	}
-
-	private Load beginMiss(Object key) {
-		boolean annotated = STACK.walk((frames) -> frames.map(StackWalker.StackFrame::getDeclaringClass)
-			.dropWhile(Cache.class::isAssignableFrom)
-			.limit(1)
-			.anyMatch(AbstractCacheInvoker.class::isAssignableFrom));
-		return new Load(key, this.evictions.versions.ofLoad(getName(), key), annotated);
-	}
-
-	/**
-	 * Evicts a newly loaded value if its key was changed during the load, because the
-	 * value may be stale.
-	 */
-	private void endLoad(@Nullable Load load) {
-		if (load != null) {
-			evictIfChanged(load);
-			this.evictions.loaded(getName(), load.key());
-			// Check again after the transaction, because a transaction-aware cache does
-			// not store the value until the commit. After a rollback, the value may
-			// contain changes that were never committed.
-			PendingCorrections.locally((committed) -> {
-				if (committed) {
-					evictIfChanged(load);
-				}
-				else {
-					CacheEvictions.locally(() -> this.local.evictIfPresent(load.key()));
-				}
-			});
-		}
-	}
-
-	private void evictIfChanged(Load load) {
-		if (load.version() != this.evictions.versions.current(getName(), load.key())) {
-			CacheEvictions.locally(() -> this.local.evictIfPresent(load.key()));
-		}
 	}
 
 	@Override
@@ -285,9 +246,6 @@ final class SharedCache implements Cache {
 	private boolean holds(Object key, @Nullable Object value) {
 		ValueWrapper present = this.local.get(key);
 		return present != null && present.get() == value;
-	}
-
-	private record Load(Object key, long version, boolean annotated) {
 	}
 
 }
