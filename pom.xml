@@ -55,13 +55,13 @@
 		<project.build.outputTimestamp>2026-11-24T00:00:00Z</project.build.outputTimestamp>
 		<spring-boot.version>4.2.1</spring-boot.version>
 		<jraft.version>1.4.1</jraft.version>
-		<pcollections.version>5.0.0</pcollections.version>
+		<pcollections.version>6.0.0</pcollections.version>
 		<!-- The library is generated and compiled for this one: such code also runs with later versions, but not with earlier ones. -->
 		<oldest-protobuf.version>3.25.5</oldest-protobuf.version>
 		<protobuf-plugin.version>5.1.14</protobuf-plugin.version>
 		<bucket4j.version>8.24.0</bucket4j.version>
 		<bucket4j-starter.version>0.14.0</bucket4j-starter.version>
-		<shedlock.version>7.12.0</shedlock.version>
+		<shedlock.version>7.13.0</shedlock.version>
 		<spring-cloud-commons.version>5.1.1</spring-cloud-commons.version>
 		<archunit.version>1.5.1</archunit.version>
 		<error-prone.version>2.54.0</error-prone.version>

@@ -24,7 +24,7 @@
 		<dependency>
 			<groupId>io.etcd</groupId>
 			<artifactId>jetcd-core</artifactId>
-			<version>0.8.7</version>
+			<version>0.8.8</version>
 		</dependency>
 		<dependency>
 			<groupId>org.apache.curator</groupId>
@@ -50,7 +50,7 @@
 		<dependency>
 			<groupId>io.netty</groupId>
 			<artifactId>netty-transport-classes-epoll</artifactId>
-			<version>4.2.15.Final</version>
+			<version>4.2.22.Final</version>
 		</dependency>
 		<!-- For the server of ZooKeeper. -->
 		<dependency>
