@@ -51,7 +51,8 @@ record EngineSettings(ClusterName name, ProcessRole role, ClusterProperties prop
 	 * {@code null} if this instance has none.
 	 */
 	InstanceMode mode(@Nullable Path directory, String clientName, LocalData local, ClusterCloser closer) {
-		return this.setup.createMode(() -> new ServerListMode(this.name, this.role, this.properties, this.setup, this).create(directory),
+		return this.setup.createMode(
+				() -> new ServerListMode(this.name, this.role, this.properties, this.setup, this).create(directory),
 				(tables) -> InstanceMode.withDatabase(log(clientName),
 						new ClusterTables(TestHooks.of(this.context).decorate(tables.store()), tables.earlier(),
 								tables.guard())),

@@ -65,12 +65,14 @@ record ServerListMode(ClusterName name, ProcessRole role, ClusterProperties prop
 	}
 
 	private ServerSettings server(Path directory) {
-		return this.common.checked(() -> new ServerSettings(this.role.cluster(), this.setup.displayName(), this.common.self(),
-				this.setup.seeds(this.role), directory, bind(this.common.self()), this.properties.electionTimeout(),
-				this.properties.stallTimeout(), LockTrust.of(this.properties.heartbeatTimeout()),
-				this.properties.onQuorumLoss() == OnQuorumLoss.DEGRADE, this.common.limits(),
-				this.common.inHeap("topics.buffer-size", this.properties.topics().bufferSize()), snapshots(), this.common.writes(),
-				this.properties.minFreeDisk().toBytes(), this.properties.restoreFrom(), this::customize));
+		return this.common
+			.checked(() -> new ServerSettings(this.role.cluster(), this.setup.displayName(), this.common.self(),
+					this.setup.seeds(this.role), directory, bind(this.common.self()), this.properties.electionTimeout(),
+					this.properties.stallTimeout(), LockTrust.of(this.properties.heartbeatTimeout()),
+					this.properties.onQuorumLoss() == OnQuorumLoss.DEGRADE, this.common.limits(),
+					this.common.inHeap("topics.buffer-size", this.properties.topics().bufferSize()), snapshots(),
+					this.common.writes(), this.properties.minFreeDisk().toBytes(), this.properties.restoreFrom(),
+					this::customize));
 	}
 
 	private SnapshotPolicy.Triggers snapshots() {
@@ -85,11 +87,14 @@ record ServerListMode(ClusterName name, ProcessRole role, ClusterProperties prop
 				this.properties.security(), this.common.context().getBeanProvider(SslBundles.class).getIfAvailable(),
 				this.role.server() ? bind(this.common.self()) : null)
 			.forServerList(this.setup.seeds(this.role));
-		return this.common.checked(() -> new TransportSettings(new PortLimits(messageBytes(),
-				(int) this.common.upTo(MAX_CONNECTIONS, "server.max-connections-per-address",
-						this.properties.server().maxConnectionsPerAddress()),
-				(int) this.common.upTo(MAX_CONNECTIONS, "server.max-connections", this.properties.server().maxConnections())),
-				LinkSettings.DEFAULT, SocketHooks.of(this.common.context()).decorate(security), this.properties.environment()));
+		return this.common.checked(() -> new TransportSettings(
+				new PortLimits(messageBytes(),
+						(int) this.common.upTo(MAX_CONNECTIONS, "server.max-connections-per-address",
+								this.properties.server().maxConnectionsPerAddress()),
+						(int) this.common.upTo(MAX_CONNECTIONS, "server.max-connections",
+								this.properties.server().maxConnections())),
+				LinkSettings.DEFAULT, SocketHooks.of(this.common.context()).decorate(security),
+				this.properties.environment()));
 	}
 
 	private ServerAddress bind(ServerAddress self) {

@@ -20,9 +20,8 @@ import org.springframework.core.annotation.AnnotatedElementUtils;
 import static org.assertj.core.api.Assertions.assertThat;
 
 /**
- * Keeps {@code mvn verify} quick. A test class of the library that
- * starts a server or opens a port must be tagged, so that it runs only in the full
- * profile.
+ * Keeps {@code mvn verify} quick. A test class of the library that starts a server or
+ * opens a port must be tagged, so that it runs only in the full profile.
  */
 class ServerTagTests {
 

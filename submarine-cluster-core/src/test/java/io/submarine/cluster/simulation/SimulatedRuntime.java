@@ -269,8 +269,7 @@ final class SimulatedRuntime implements ClusterService, GroupCommit.Host, Livene
 	}
 
 	private void query(Query query, Consumer<CallReply.Builder> respond) {
-		CallReply.Builder result = CallReply.newBuilder()
-			.setQuery(this.reader.query(paged(query)));
+		CallReply.Builder result = CallReply.newBuilder().setQuery(this.reader.query(paged(query)));
 		if (this.cluster.queryDelay.isZero()) {
 			respond.accept(result);
 		}

@@ -142,8 +142,8 @@ final class OutboxSql {
 				DO $$ DECLARE ids bigint[] := '{%2$s}'; BEGIN PERFORM %3$s, %4$s;
 				DELETE FROM %1$s WHERE ctid = ANY (ARRAY(SELECT ctid FROM %1$s WHERE id = ANY (ids) ORDER BY id))
 				AND id + 0 = ANY (ids);
-				IF NOT FOUND THEN RAISE INFO SQLSTATE '%5$s'; END IF; COMMIT; END $$""".formatted(this.table, join(ids, ","),
-				POSTGRES_PLAN, Postgres.DURABLE_COMMIT, NO_ROWS);
+				IF NOT FOUND THEN RAISE INFO SQLSTATE '%5$s'; END IF; COMMIT; END $$""".formatted(this.table,
+				join(ids, ","), POSTGRES_PLAN, Postgres.DURABLE_COMMIT, NO_ROWS);
 	}
 
 	/**

@@ -21,7 +21,9 @@ enum SqlFailure {
 	/** The prefix of the SQL states that name a constant of this enum. */
 	private static final String OWN_STATE = "submarine:";
 
-	/** The drivers of MySQL and MariaDB check the packet size themselves, without a code. */
+	/**
+	 * The drivers of MySQL and MariaDB check the packet size themselves, without a code.
+	 */
 	private static final Set<String> OVERSIZED_PACKETS = Set.of("com.mysql.cj.jdbc.exceptions.PacketTooBigException",
 			"org.mariadb.jdbc.export.MaxAllowedPacketException");
 

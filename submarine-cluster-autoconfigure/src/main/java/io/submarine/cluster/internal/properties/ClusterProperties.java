@@ -322,9 +322,8 @@ public record ClusterProperties(@DefaultValue("true") boolean enabled, @DefaultV
 	 * Size limits for HTTP sessions.
 	 *
 	 * @param maxSize Maximum amount of memory for the sessions of authenticated users.
-	 * Near the limit, logins are rejected. Defaults to half of the maximum
-	 * store size, and is additional to it. A change takes effect when all servers have
-	 * it.
+	 * Near the limit, logins are rejected. Defaults to half of the maximum store size,
+	 * and is additional to it. A change takes effect when all servers have it.
 	 * @param anonymousMaxSize Maximum amount of memory for sessions without an
 	 * authenticated user. When the limit is reached, sessions are evicted. Defaults to
 	 * half of the maximum store size, and is additional to it. A change takes effect when

@@ -37,8 +37,8 @@ public final class DefaultAddress {
 	 */
 	public static @Nullable String databaseName(ClusterName name, Environment environment) {
 		boolean mayRunAlone = !Deployed.isMarked(environment) && RaftModule.isPresent();
-		return (isMissing(name, environment) && !mayRunAlone && obstacle(environment) == null) ? clusterName(environment)
-				: null;
+		return (isMissing(name, environment) && !mayRunAlone && obstacle(environment) == null)
+				? clusterName(environment) : null;
 	}
 
 	/** Fails if a deployed application would run as a single instance by accident. */

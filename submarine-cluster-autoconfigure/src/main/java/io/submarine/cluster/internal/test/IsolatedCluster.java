@@ -22,8 +22,8 @@ import org.springframework.core.env.MapPropertySource;
  * Provides property overrides that isolate a test or a build step from production. Each
  * configured cluster is replaced by an empty single-instance cluster on the loopback
  * interface. The application then needs no production-only settings, and does not access
- * the configured servers, data directories or secrets. Without the
- * {@link RaftModule}, each cluster uses the application's database under a random name.
+ * the configured servers, data directories or secrets. Without the {@link RaftModule},
+ * each cluster uses the application's database under a random name.
  */
 public final class IsolatedCluster {
 

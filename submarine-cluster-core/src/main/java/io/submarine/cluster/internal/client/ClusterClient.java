@@ -329,8 +329,8 @@ public interface ClusterClient extends AutoCloseable {
 
 	/**
 	 * Returns the executor for steps that can block but must start in time, such as
-	 * {@code onLost} callbacks. It starts a platform thread if none is idle, so a component
-	 * with many tasks that can block must run them serially.
+	 * {@code onLost} callbacks. It starts a platform thread if none is idle, so a
+	 * component with many tasks that can block must run them serially.
 	 * @return an executor that never rejects a task
 	 */
 	Executor services();

@@ -119,8 +119,7 @@ final class RunningClient implements Router.Listener, TopicTransport {
 				(local != null) ? local::changesWanted : () -> {
 				});
 		this.retryQueue = new RetryQueue(settings.retryQueue(),
-				new CommandSubmitter(this.queue, this.writes, this.reads), this.thread.loop,
-				this.commitThread);
+				new CommandSubmitter(this.queue, this.writes, this.reads), this.thread.loop, this.commitThread);
 	}
 
 	void start() {

@@ -30,8 +30,9 @@ import org.jspecify.annotations.Nullable;
  * application creates its beans, and skips it otherwise
  * @param descriptions creates the description of the role that is logged at startup
  */
-public record InstanceMode(@Nullable MonitoredServer server, @Nullable Supplier<DatabaseView> databaseView, Function<ClientSettings, Connector> connectors,
-		Consumer<Runnable> earlyStart, Function<ProcessRole, String> descriptions) {
+public record InstanceMode(@Nullable MonitoredServer server, @Nullable Supplier<DatabaseView> databaseView,
+		Function<ClientSettings, Connector> connectors, Consumer<Runnable> earlyStart,
+		Function<ProcessRole, String> descriptions) {
 
 	/**
 	 * Creates the mode of an instance with a server list, or of a single instance.

@@ -172,8 +172,7 @@ final class HeldLock implements SettlingLock {
 	public synchronized void onLost(Runnable task) {
 		this.hasCallbacks = true;
 		int registeredIn = this.use;
-		var _ = this.lost.thenRunAsync(() -> run(task, registeredIn),
-				this.lockCalls.client.services());
+		var _ = this.lost.thenRunAsync(() -> run(task, registeredIn), this.lockCalls.client.services());
 		if (!isConfirmed()) {
 			giveUp(this.lease.describe(Loss.UNCONFIRMED));
 		}

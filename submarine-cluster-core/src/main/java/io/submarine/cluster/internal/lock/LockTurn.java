@@ -26,9 +26,9 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 
 /**
- * The lifecycle of one ticket, from storing it to deleting it. If the ticket's lease
- * is lost, the queue continues with a new turn while the old turn cleans up.
- * Accessed only on the {@link LockCalls} executor.
+ * The lifecycle of one ticket, from storing it to deleting it. If the ticket's lease is
+ * lost, the queue continues with a new turn while the old turn cleans up. Accessed only
+ * on the {@link LockCalls} executor.
  */
 final class LockTurn implements TicketFeed.Place {
 
@@ -77,14 +77,14 @@ final class LockTurn implements TicketFeed.Place {
 	private long heldSince;
 
 	/**
-	 * The change feed position of the last listing, kept until this turn starts
-	 * following the change feed from that position.
+	 * The change feed position of the last listing, kept until this turn starts following
+	 * the change feed from that position.
 	 */
 	private @Nullable FeedCursor unfollowed;
 
 	/**
-	 * Whether the next wait starts with {@link #awaitPredecessor}. Election
-	 * candidates skip that step, because they usually wait for a long time.
+	 * Whether the next wait starts with {@link #awaitPredecessor}. Election candidates
+	 * skip that step, because they usually wait for a long time.
 	 */
 	private boolean expectsShortWait;
 
@@ -135,9 +135,9 @@ final class LockTurn implements TicketFeed.Place {
 	}
 
 	/**
-	 * Lists the tickets, without a request if the reply to the put shows that there
-	 * are no others. That reply lacks the history of the listing's position, so the
-	 * first ticket of a lease always needs a request.
+	 * Lists the tickets, without a request if the reply to the put shows that there are
+	 * no others. That reply lacks the history of the listing's position, so the first
+	 * ticket of a lease always needs a request.
 	 */
 	private CompletableFuture<Listing> listAfterPut(ByteString value, Reply reply) {
 		if (!reply.getPut().getOnlyTicket() || this.lease.history == 0) {
@@ -186,8 +186,8 @@ final class LockTurn implements TicketFeed.Place {
 	}
 
 	/**
-	 * Checks that the ticket of a held lock still exists, because the lease has
-	 * lapsed or the change feed subscription may have missed the deletion.
+	 * Checks that the ticket of a held lock still exists, because the lease has lapsed or
+	 * the change feed subscription may have missed the deletion.
 	 */
 	private void checkTicket() {
 		long period = this.lease.trustedPeriod();
@@ -199,8 +199,8 @@ final class LockTurn implements TicketFeed.Place {
 			// Compare the token too, because replaced data can contain the same key.
 			if (listing.tickets()
 				.stream()
-				.noneMatch((ticket) -> ticket.getKey().equals(this.key)
-						&& ticket.getCreateRevision() == held.token())) {
+				.noneMatch(
+						(ticket) -> ticket.getKey().equals(this.key) && ticket.getCreateRevision() == held.token())) {
 				deleted(this.key);
 			}
 			else if (this.state == State.HELD && isCurrent()) {
@@ -249,8 +249,7 @@ final class LockTurn implements TicketFeed.Place {
 		this.queue.succeeded();
 		this.state = State.WAITING;
 		lineChanged();
-		if (isWaiting() && this.line.size() > 1 && this.expectsShortWait
-				&& this.calls.canListAfterDeletion()) {
+		if (isWaiting() && this.line.size() > 1 && this.expectsShortWait && this.calls.canListAfterDeletion()) {
 			this.expectsShortWait = false;
 			awaitPredecessor(listing.cursor());
 		}
@@ -261,15 +260,16 @@ final class LockTurn implements TicketFeed.Place {
 
 	/**
 	 * Asks the Raft leader to respond when the preceding ticket has been deleted. The
-	 * change feed would report that deletion later, and to every waiter. A ticket
-	 * that is still waiting afterward follows the change feed, regardless of the
-	 * outcome of this request.
+	 * change feed would report that deletion later, and to every waiter. A ticket that is
+	 * still waiting afterward follows the change feed, regardless of the outcome of this
+	 * request.
 	 */
 	private void awaitPredecessor(FeedCursor listed) {
 		this.unfollowed = listed;
 		String predecessor = List.copyOf(this.line.keySet()).get(this.line.size() - 2);
-		this.calls.when(this.calls.listAfterDeletion(Ticket.prefixOf(this.lockName), listed.nextRevision() - 1,
-				predecessor), (listing) -> {
+		this.calls.when(
+				this.calls.listAfterDeletion(Ticket.prefixOf(this.lockName), listed.nextRevision() - 1, predecessor),
+				(listing) -> {
 					if (isWaiting() && listing.cursor().history() == listed.history()) {
 						// Only remove tickets. If the subscription is open, it may
 						// already have reported deletions that are newer than this
@@ -327,9 +327,9 @@ final class LockTurn implements TicketFeed.Place {
 	}
 
 	/**
-	 * Decides how to proceed with a waiting ticket. Deletes the ticket if it is no
-	 * longer usable, grants the lock to the first waiter if no older ticket remains,
-	 * and otherwise keeps waiting. No lock is granted during a lapse.
+	 * Decides how to proceed with a waiting ticket. Deletes the ticket if it is no longer
+	 * usable, grants the lock to the first waiter if no older ticket remains, and
+	 * otherwise keeps waiting. No lock is granted during a lapse.
 	 */
 	void decide() {
 		while (isWaiting()) {
@@ -348,8 +348,8 @@ final class LockTurn implements TicketFeed.Place {
 	}
 
 	private void offer(Waiter waiter, long period) {
-		HeldLock offered = new HeldLock(this.calls, this.lease, this.key,
-				oldest().getCreateRevision(), period, this::release, this::giveUp, this.context.source());
+		HeldLock offered = new HeldLock(this.calls, this.lease, this.key, oldest().getCreateRevision(), period,
+				this::release, this::giveUp, this.context.source());
 		this.context.statistics().held.incrementAndGet();
 		this.heldSince = this.calls.nanoTime();
 		if (waiter.result.complete(offered)) {
@@ -385,8 +385,8 @@ final class LockTurn implements TicketFeed.Place {
 	}
 
 	/**
-	 * Handles the loss of a lock whose lease is still being renewed for other locks.
-	 * If the holder never closes the lock, the ticket is deleted as if the lease had
+	 * Handles the loss of a lock whose lease is still being renewed for other locks. If
+	 * the holder never closes the lock, the ticket is deleted as if the lease had
 	 * expired. Can be called from any thread.
 	 */
 	private void giveUp(String why) {
@@ -405,14 +405,13 @@ final class LockTurn implements TicketFeed.Place {
 	}
 
 	/**
-	 * Handles the loss of the lease by notifying the lock holder or deleting a
-	 * waiting ticket. If a request is still in flight, the ticket is deleted when the
-	 * response arrives.
+	 * Handles the loss of the lease by notifying the lock holder or deleting a waiting
+	 * ticket. If a request is still in flight, the ticket is deleted when the response
+	 * arrives.
 	 */
 	void lose(String why) {
 		if (this.state == State.HELD && this.lock != null) {
-			logger.warn("Lock '{}' is lost: {}. Another caller may now acquire the lock.", this.lockName,
-					why);
+			logger.warn("Lock '{}' is lost: {}. Another caller may now acquire the lock.", this.lockName, why);
 			this.context.statistics().held.decrementAndGet();
 			this.context.statistics().lost.incrementAndGet();
 			this.lock.lost();
@@ -450,8 +449,7 @@ final class LockTurn implements TicketFeed.Place {
 	}
 
 	/**
-	 * Returns the ticket of the current lock holder, or null if the holder is
-	 * unknown.
+	 * Returns the ticket of the current lock holder, or null if the holder is unknown.
 	 */
 	@Nullable Entry holder() {
 		return ((isWaiting() || this.state == State.HELD) && this.lease.trustedPeriod() != 0) ? oldest() : null;

@@ -296,8 +296,7 @@ public final class MemberRegistration {
 		}
 		else if (this.unwritten) {
 			this.unwritten = false;
-			call(() -> CompletableFuture.supplyAsync(this::createRecord, this.client.services()),
-					this::write);
+			call(() -> CompletableFuture.supplyAsync(this::createRecord, this.client.services()), this::write);
 		}
 	}
 

@@ -24,7 +24,9 @@ public final class RequestLimits {
 	public static final String VALUE_TOO_LARGE = "its size exceeds submarine.cluster.metadata.max-value-size "
 			+ "(65536 bytes by default), and even the highest possible setting of " + VALUE_BYTES + " bytes";
 
-	/** The period in which a connection may cancel {@link #CANCELLATIONS} open streams. */
+	/**
+	 * The period in which a connection may cancel {@link #CANCELLATIONS} open streams.
+	 */
 	public static final Duration CANCELLATION_WINDOW = Duration.ofSeconds(10);
 
 	public static final int CANCELLATIONS = 500;

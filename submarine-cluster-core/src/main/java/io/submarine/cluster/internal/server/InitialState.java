@@ -53,7 +53,9 @@ public record InitialState(@Nullable Path backup, String cluster, String display
 		}
 	}
 
-	/** Reads the data directory of a stopped server, which only the Raft module can do. */
+	/**
+	 * Reads the data directory of a stopped server, which only the Raft module can do.
+	 */
 	public interface DirectoryReader {
 
 		ClusterState read(Path directory, String cluster, boolean databaseMode);

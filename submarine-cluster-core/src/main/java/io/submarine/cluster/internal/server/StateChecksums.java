@@ -153,10 +153,7 @@ public final class StateChecksums {
 			List<StateChecksum> known = this.checksums;
 			List<StateChecksum> kept = new ArrayList<>(
 					known.subList(Math.max(0, known.size() + 1 - HISTORY), known.size()));
-			kept.add(StateChecksum.newBuilder()
-				.setIndex(next.index)
-				.setChecksum(checksum(next.state))
-				.build());
+			kept.add(StateChecksum.newBuilder().setIndex(next.index).setChecksum(checksum(next.state)).build());
 			this.checksums = List.copyOf(kept);
 		}
 	}

@@ -4,10 +4,10 @@
  * reads and passes them to the subpackages {@code write} and {@code read}. The subpackage
  * {@code liveness} handles leases and members.
  * <p>
- * The log comes from {@code replicated} in the Raft module with a server list, and from {@code sql} in
- * database mode. Those packages own the threads, and restart a server after a failure.
- * This package starts no threads, and reports a request that it cannot serve as a
- * {@code Refusal}.
+ * The log comes from {@code replicated} in the Raft module with a server list, and from
+ * {@code sql} in database mode. Those packages own the threads, and restart a server
+ * after a failure. This package starts no threads, and reports a request that it cannot
+ * serve as a {@code Refusal}.
  */
 @NullMarked
 package io.submarine.cluster.internal.server;

@@ -152,7 +152,8 @@ final class TaskRegistrations {
 
 	/**
 	 * Moves an old job record, unless it has changed. The logs of the second format level
-	 * come from a time when old instances could still run, so they respect the job's lock.
+	 * come from a time when old instances could still run, so they respect the job's
+	 * lock.
 	 */
 	private static void migrate(Draft draft, OldJob old) {
 		TaskKey key = old.getTask().getKey();

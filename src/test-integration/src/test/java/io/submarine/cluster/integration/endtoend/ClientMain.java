@@ -117,8 +117,8 @@ public final class ClientMain {
 	private static Set<Thread> threadsAtRest() {
 		long end = System.nanoTime() + LIMIT.toNanos();
 		Set<Thread> threads = new HashSet<>(Thread.getAllStackTraces().keySet());
-		while (System.nanoTime() - end < 0
-				&& threads.stream().anyMatch((thread) -> thread.getName().matches("(cluster-service|ForkJoinPool).*"))) {
+		while (System.nanoTime() - end < 0 && threads.stream()
+			.anyMatch((thread) -> thread.getName().matches("(cluster-service|ForkJoinPool).*"))) {
 			LockSupport.parkNanos(100_000_000);
 			threads = new HashSet<>(Thread.getAllStackTraces().keySet());
 		}

@@ -66,7 +66,8 @@ final class CacheEvictions implements BeanPostProcessor, BeanFactoryInitializer<
 	private static final ScopedValue<Boolean> LOCAL_ONLY = ScopedValue.newInstance();
 
 	/** The version of each cache name and key at the thread's last miss, oldest first. */
-	private static final ThreadLocal<SequencedMap<List<Object>, Long>> misses = ThreadLocal.withInitial(LinkedHashMap::new);
+	private static final ThreadLocal<SequencedMap<List<Object>, Long>> misses = ThreadLocal
+		.withInitial(LinkedHashMap::new);
 
 	private static final int MAX_MISSES_PER_THREAD = 1_000;
 

@@ -5,7 +5,9 @@ import org.jspecify.annotations.Nullable;
 import org.springframework.cache.Cache;
 import org.springframework.cache.interceptor.AbstractCacheInvoker;
 
-/** Keeps a value out of a local cache if its key has changed while it was being loaded. */
+/**
+ * Keeps a value out of a local cache if its key has changed while it was being loaded.
+ */
 record CacheLoads(Cache local, CacheEvictions evictions) {
 
 	private static final StackWalker STACK = StackWalker.getInstance(StackWalker.Option.RETAIN_CLASS_REFERENCE);

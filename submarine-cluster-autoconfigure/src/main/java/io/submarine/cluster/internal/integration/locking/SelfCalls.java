@@ -63,8 +63,9 @@ final class SelfCalls {
 
 	private SelfCalls(Class<?> type, Set<Method> methods) {
 		this.owner = ClassDesc.of(type.getName());
-		methods.forEach((method) -> this.locked.put(method.getName()
-				+ MethodType.methodType(method.getReturnType(), method.getParameterTypes()).descriptorString(),
+		methods.forEach((method) -> this.locked.put(
+				method.getName()
+						+ MethodType.methodType(method.getReturnType(), method.getParameterTypes()).descriptorString(),
 				method));
 	}
 
@@ -113,7 +114,8 @@ final class SelfCalls {
 		// Skip bridge methods and static methods, because compilers generate them to
 		// forward calls (static methods in the case of Kotlin).
 		if (method.flags().has(AccessFlag.BRIDGE) || method.flags().has(AccessFlag.STATIC)
-				|| mentionsOwner(method.methodType().stringValue()) || code.stream().anyMatch(this::obtainsOtherObject)) {
+				|| mentionsOwner(method.methodType().stringValue())
+				|| code.stream().anyMatch(this::obtainsOtherObject)) {
 			return;
 		}
 		targets.stream()
@@ -128,12 +130,11 @@ final class SelfCalls {
 			case InvokeInstruction call ->
 				Stream.of(new Target(call.owner().asSymbol(), call.name().stringValue(), call.type().stringValue()));
 			// A bound method reference, such as this::method.
-			case InvokeDynamicInstruction site when mentionsOwner(site.type().stringValue()) ->
-				site.bootstrapArgs()
-					.stream()
-					.filter(DirectMethodHandleDesc.class::isInstance)
-					.map(DirectMethodHandleDesc.class::cast)
-					.map((handle) -> new Target(handle.owner(), handle.methodName(), handle.lookupDescriptor()));
+			case InvokeDynamicInstruction site when mentionsOwner(site.type().stringValue()) -> site.bootstrapArgs()
+				.stream()
+				.filter(DirectMethodHandleDesc.class::isInstance)
+				.map(DirectMethodHandleDesc.class::cast)
+				.map((handle) -> new Target(handle.owner(), handle.methodName(), handle.lookupDescriptor()));
 			default -> Stream.empty();
 		};
 	}

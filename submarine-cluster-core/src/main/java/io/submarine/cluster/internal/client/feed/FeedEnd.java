@@ -70,8 +70,7 @@ public final class FeedEnd {
 	private static <T> CompletableFuture<T> read(ClusterClient client, Query query, Duration timeout,
 			Function<QueryReply, T> result) {
 		String what = "find the end of the change feed";
-		return ReplyReader.ofRead(what, client.query(what, query, timeout), result)
-			.toFuture(client.services());
+		return ReplyReader.ofRead(what, client.query(what, query, timeout), result).toFuture(client.services());
 	}
 
 }

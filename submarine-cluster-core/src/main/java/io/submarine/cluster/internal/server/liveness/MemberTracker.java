@@ -176,8 +176,8 @@ final class MemberTracker {
 			return Long.MAX_VALUE;
 		}
 		long now = this.time.now();
-		return (this.reportInFlight || this.changed) ? 0 : Math.min(this.nextSuspectAt - now,
-				this.intervalNanos - (now - this.reportedAt));
+		return (this.reportInFlight || this.changed) ? 0
+				: Math.min(this.nextSuspectAt - now, this.intervalNanos - (now - this.reportedAt));
 	}
 
 	/**

@@ -99,8 +99,7 @@ record LogCalls(LogLifecycle lifecycle, LogStatus status, Identity identity) imp
 		if (!query.getAwaitDeletion().isEmpty() || query.getMinRevision() > runtime.replica.state().revision()) {
 			runtime.poller.hurry();
 		}
-		runtime.requests.query(request, null, this.status.now(), this::stalenessMillis,
-				receiver);
+		runtime.requests.query(request, null, this.status.now(), this::stalenessMillis, receiver);
 	}
 
 	private StatusReply statusReply() {

@@ -30,7 +30,8 @@ import io.submarine.cluster.internal.server.write.GroupCommit;
  */
 public record LogSettings(String cluster, String displayName, ServerAddress self, @Nullable String clientName,
 		Limits limits, long heapBytes, GroupCommit.Limits writes, long topicBufferBytes, boolean localReadsDuringOutage,
-		Duration startupTimeout, @Nullable Path restoreFrom, InitialState.DirectoryReader directories, int formatLevel) {
+		Duration startupTimeout, @Nullable Path restoreFrom, InitialState.DirectoryReader directories,
+		int formatLevel) {
 
 	boolean isClient() {
 		return this.clientName != null;

@@ -66,7 +66,9 @@ public final class CallingThread {
 		return LOCK.isBound() ? LOCK.get() : null;
 	}
 
-	/** Returns the scope of a locked method, in which {@link #lock()} returns the lock. */
+	/**
+	 * Returns the scope of a locked method, in which {@link #lock()} returns the lock.
+	 */
 	public static ScopedValue.Carrier withLock(AutoCloseable lock) {
 		return ScopedValue.where(LOCK, lock);
 	}

@@ -70,8 +70,8 @@ public interface Scheduler {
 	Pool newPool(String name, int maxThreads);
 
 	/**
-	 * Creates a pool that starts a further platform thread whenever all of its threads are
-	 * busy, so that no task waits for another.
+	 * Creates a pool that starts a further platform thread whenever all of its threads
+	 * are busy, so that no task waits for another.
 	 */
 	default Pool newUnboundedPool(String name) {
 		return newPool(name, Integer.MAX_VALUE);

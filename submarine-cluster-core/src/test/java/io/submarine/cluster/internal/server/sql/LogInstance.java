@@ -55,13 +55,12 @@ public final class LogInstance {
 		this.ready = options.ready;
 		this.scheduler = time.newProcess();
 		this.store = database.connect();
-		this.server = new LogServer(
-				new LogSettings("test", "test", address, options.client ? host : null, options.limits,
-						options.heapBytes, GroupCommit.Limits.DEFAULT, 4 << 20, options.localReadsDuringOutage,
-						Duration.ofSeconds(10), null, (directory, cluster, databaseMode) -> {
-							throw new AssertionError("No directory is restored");
-						}, options.formatLevel),
-				new ClusterTables(this.store, new NoEarlierTables(), CreationGuard.NONE), this.scheduler, () -> {
+		this.server = new LogServer(new LogSettings("test", "test", address, options.client ? host : null,
+				options.limits, options.heapBytes, GroupCommit.Limits.DEFAULT, 4 << 20, options.localReadsDuringOutage,
+				Duration.ofSeconds(10), null, (directory, cluster, databaseMode) -> {
+					throw new AssertionError("No directory is restored");
+				}, options.formatLevel), new ClusterTables(this.store, new NoEarlierTables(), CreationGuard.NONE),
+				this.scheduler, () -> {
 				});
 		this.client = new RoutedClusterClient(ClientSettings.of("test", host, List.of(new ServerAddress(host, 0))),
 				Connector.NONE, this.server.local(), this.scheduler);

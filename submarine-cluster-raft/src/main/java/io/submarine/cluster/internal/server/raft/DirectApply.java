@@ -87,7 +87,8 @@ final class DirectApply {
 		}
 		finally {
 			// Deferring has ended, so any tasks submitted by the deferred tasks go to the
-			// thread pool. A JRaft replicator submits its next step before it has finished
+			// thread pool. A JRaft replicator submits its next step before it has
+			// finished
 			// the current step.
 			deferred.forEach((step) -> runDeferred(node, step));
 		}

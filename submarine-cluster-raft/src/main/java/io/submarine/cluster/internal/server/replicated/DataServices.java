@@ -29,7 +29,9 @@ import io.submarine.cluster.internal.support.concurrent.Clock;
 import io.submarine.cluster.internal.support.concurrent.Scheduler;
 import io.submarine.cluster.internal.transport.raft.PeerIds;
 
-/** The components that serve reads, writes, heartbeats and topics, and compact the log. */
+/**
+ * The components that serve reads, writes, heartbeats and topics, and compact the log.
+ */
 record DataServices(StateReader reader, StatusTracker status, LogClock clock, CommitNotifier followers,
 		GroupCommit commits, Liveness liveness, TopicRelay relay, SnapshotPolicy snapshots) {
 

@@ -39,8 +39,7 @@ record PeriodicChecks(ServerParts parts, LockTrustFile lockTrust, StateChecksums
 					this.parts.liveness()::tick,
 					every(DISK_CHECK_NANOS,
 							() -> this.parts.threads().disk().scheduleOnce(diskCheckQueued, this::checkDisk, 0)),
-					every(SECOND_NANOS, this.parts.relay()::expire),
-					every(SECOND_NANOS, this::upkeep)));
+					every(SECOND_NANOS, this.parts.relay()::expire), every(SECOND_NANOS, this::upkeep)));
 	}
 
 	/**

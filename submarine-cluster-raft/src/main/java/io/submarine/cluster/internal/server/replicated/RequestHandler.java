@@ -42,8 +42,8 @@ import io.submarine.cluster.internal.server.write.GroupCommit;
  * server that handles it. This class is thread-safe.
  */
 record RequestHandler(ServerSettings settings, DataRequests data, StatusTracker status, ServerFailure failure,
-		VoterDriver voters, ServerReports reports, Replica replica, GroupCommit commits,
-		SnapshotPolicy snapshots, Liveness liveness, TopicRelay relay, RaftNode node) {
+		VoterDriver voters, ServerReports reports, Replica replica, GroupCommit commits, SnapshotPolicy snapshots,
+		Liveness liveness, TopicRelay relay, RaftNode node) {
 
 	static final Refusal NO_RELAY = RequestRefusals
 		.unavailable("this instance does not relay topic messages because it is not a server");
@@ -92,8 +92,8 @@ record RequestHandler(ServerSettings settings, DataRequests data, StatusTracker 
 	private void dispatch(CallRequest request, boolean local, ReplyReceiver receiver) {
 		switch (request.getRequestCase()) {
 			case COMMAND -> submit(request, receiver);
-			case QUERY -> this.data.query(request, claim(request), this.status.now(), this.status::stalenessMillis,
-					receiver);
+			case QUERY ->
+				this.data.query(request, claim(request), this.status.now(), this.status::stalenessMillis, receiver);
 			case TERM_QUERY -> stateTerm(request, receiver);
 			case KEEP_ALIVE -> keepAlive(request, receiver);
 			case TOPIC_PUBLISH -> publish(request, local, receiver);

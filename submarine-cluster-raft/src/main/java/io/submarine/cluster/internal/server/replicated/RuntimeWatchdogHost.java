@@ -27,7 +27,8 @@ import io.submarine.cluster.internal.transport.raft.PeerIds;
  * Gives the {@link Watchdog} access to the other components of the server.
  */
 record RuntimeWatchdogHost(RaftNode node, Replicators replicators, DataDirectory directory, Replica replica,
-		ServerReports reports, StatusTracker status, GroupCommit commits, Supplier<@Nullable Thread> applyThread) implements Watchdog.Host {
+		ServerReports reports, StatusTracker status, GroupCommit commits,
+		Supplier<@Nullable Thread> applyThread) implements Watchdog.Host {
 
 	@Override
 	public Watchdog.Progress progress() {

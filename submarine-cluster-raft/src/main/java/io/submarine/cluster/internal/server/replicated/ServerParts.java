@@ -39,12 +39,11 @@ import io.submarine.cluster.internal.transport.raft.RaftTransport;
  * this record. The components themselves receive just the collaborators that they need.
  */
 record ServerParts(ServerSettings settings, ServerAddress address, Threads threads, Ticker ticker,
-		ServerFailure failure, ClusterPort port, RaftTransport raft, DataDirectory directory,
-		DiskUsage usage, SnapshotFiles snapshotFiles, InitialState initialState, Replica replica, ServerReports reports,
-		RaftNode node, Replicators replicators, StateReader reader, TopicRelay relay, StatusTracker status,
-		GroupCommit commits, Liveness liveness, SnapshotPolicy snapshots, LeadershipTransfer transfer,
-		VoterDriver voters, VoterReporter reporter, RecoveryCheck recovery, Watchdog watchdog,
-		RequestHandler requests) {
+		ServerFailure failure, ClusterPort port, RaftTransport raft, DataDirectory directory, DiskUsage usage,
+		SnapshotFiles snapshotFiles, InitialState initialState, Replica replica, ServerReports reports, RaftNode node,
+		Replicators replicators, StateReader reader, TopicRelay relay, StatusTracker status, GroupCommit commits,
+		Liveness liveness, SnapshotPolicy snapshots, LeadershipTransfer transfer, VoterDriver voters,
+		VoterReporter reporter, RecoveryCheck recovery, Watchdog watchdog, RequestHandler requests) {
 
 	ClusterState state() {
 		return this.replica.state();

@@ -15,9 +15,9 @@
  * <p>
  * Every file is validated before JRaft opens it. If a file is corrupt or inconsistent
  * with the other files, the server does not start, and a
- * {@link io.submarine.cluster.internal.server.ServerStartException} names the
- * file and describes the remedy. The only defect that is repaired automatically is a torn
- * write that a crash left at the end of the log.
+ * {@link io.submarine.cluster.internal.server.ServerStartException} names the file and
+ * describes the remedy. The only defect that is repaired automatically is a torn write
+ * that a crash left at the end of the log.
  * <p>
  * All files survive a power failure at any step. The code assumes only that a rename is
  * atomic, and that an fsync makes the content of a file or the entries of a directory
