@@ -61,7 +61,7 @@
 		<protobuf-plugin.version>5.1.14</protobuf-plugin.version>
 		<bucket4j.version>8.24.0</bucket4j.version>
 		<bucket4j-starter.version>0.14.0</bucket4j-starter.version>
-		<shedlock.version>7.13.0</shedlock.version>
+		<shedlock.version>7.12.0</shedlock.version>
 		<spring-cloud-commons.version>5.1.1</spring-cloud-commons.version>
 		<archunit.version>1.5.1</archunit.version>
 		<error-prone.version>2.54.0</error-prone.version>

@@ -9,9 +9,9 @@ import java.util.function.Supplier;
 
 import javax.sql.DataSource;
 
-import io.submarine.cluster.ClusterServer;
 import io.submarine.cluster.internal.instance.ClusterInstance;
 import io.submarine.cluster.internal.properties.RaftModule;
+import io.submarine.cluster.internal.stats.MonitoredServer;
 import org.jspecify.annotations.Nullable;
 
 import org.springframework.beans.BeansException;
@@ -144,7 +144,7 @@ final class Incarnation {
 		if (running != null) {
 			// The only server of a cluster could commit writes without any network.
 			for (ClusterInstance cluster : running.getBeansOfType(ClusterInstance.class).values()) {
-				ClusterServer server = cluster.raftServer();
+				MonitoredServer server = cluster.raftServer();
 				if (server != null) {
 					server.stop();
 				}

@@ -113,7 +113,7 @@ final class Heartbeats {
 	 * Applies a request for which leadership has been confirmed. Returns {@code null} if
 	 * this server is no longer the leader.
 	 */
-	private @Nullable KeepAliveReply renew(KeepAlive request) {
+	@Nullable KeepAliveReply renew(KeepAlive request) {
 		List<Long> ttls = this.leases.renew(request.getLeaseIdsList());
 		if (ttls == null) {
 			return null;
