@@ -8,14 +8,17 @@ import io.submarine.cluster.internal.instance.ClusterInstance;
 import io.submarine.cluster.internal.server.replicated.JRaftClusterServer;
 
 import org.springframework.boot.autoconfigure.AutoConfiguration;
+import org.springframework.boot.autoconfigure.AutoConfigureOrder;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnBean;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnClass;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnMissingBean;
 import org.springframework.context.annotation.Bean;
 import org.springframework.context.annotation.Lazy;
+import org.springframework.core.Ordered;
 
 /** Exposes a read-only view of JRaft's node, for its state and its metrics. */
 @AutoConfiguration(after = ClusterAutoConfiguration.class)
+@AutoConfigureOrder(Ordered.LOWEST_PRECEDENCE)
 @ConditionalOnClass(JRaftClusterServer.class)
 @ConditionalOnBean({ ClusterInstance.class, ClusterServer.class })
 final class RaftNodeAutoConfiguration {
