@@ -67,7 +67,7 @@ class ServerFootprintTests {
 		assertThat(threads).filteredOn((name) -> name.startsWith("cluster-"))
 			.isNotEmpty()
 			.allMatch((name) -> name
-				.matches("cluster-(callback|client|commit|jobs|registration|task|timer|usage|watch).*"));
+				.matches("cluster-(client|commit|jobs|registration|service|task|timer|usage|watch).*"));
 		assertThat(threads).noneMatch((name) -> name.matches("(?i).*(topic|relay|stomp).*"));
 		// The first tick of a sender would load this class.
 		assertThat(loaded.stream().filter((name) -> name.endsWith("TopicSender$Destination"))).isEmpty();
