@@ -201,7 +201,7 @@ class DocumentationTests {
 	@MethodSource("pages")
 	void mavenSnippetsMatchTheCoordinatesInAnExamplePom(Path page) throws IOException {
 		String pom = Files.readString(ROOT.resolve("examples/chat/pom.xml"))
-				+ Files.readString(ROOT.resolve("examples/pom.xml"))
+				+ Files.readString(ROOT.resolve("examples/pom.xml")) + Files.readString(ROOT.resolve(".ci/consumers"))
 				+ Files.readString(ROOT.resolve("src/test-ecosystem/tutorial/pom.xml"));
 		for (String block : blocks(page, "xml")) {
 			for (String line : block.lines().filter((text) -> text.contains("Id>")).map(String::strip).toList()) {

@@ -4,8 +4,8 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
+import java.util.stream.Gatherers;
 
-import com.google.common.collect.Lists;
 import org.slf4j.Logger;
 
 import io.submarine.cluster.internal.client.ReplyReader;
@@ -58,7 +58,7 @@ final class Migration {
 
 	private static CompletableFuture<?> send(TaskCalls calls, List<OldJob> jobs) {
 		CompletableFuture<?> sent = CompletableFuture.completedFuture(true);
-		for (List<OldJob> batch : Lists.partition(jobs, BATCH)) {
+		for (List<OldJob> batch : jobs.stream().gather(Gatherers.<OldJob>windowFixed(BATCH)).toList()) {
 			Command.Builder command = Command.newBuilder().setRegister(Register.newBuilder().addAllMigrated(batch));
 			sent = sent.thenCompose((previous) -> calls.write("migrate jobs", command));
 		}

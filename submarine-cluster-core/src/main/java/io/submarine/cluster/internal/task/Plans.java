@@ -7,8 +7,8 @@ import java.util.List;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.concurrent.TimeUnit;
+import java.util.stream.Stream;
 
-import com.google.common.collect.Iterables;
 import org.slf4j.Logger;
 
 import io.submarine.cluster.internal.protocol.Outlook;
@@ -62,7 +62,7 @@ final class Plans {
 	List<Plan> plan(List<Plan> offers) {
 		List<Plan> plans = new ArrayList<>();
 		long now = this.latest.getWallMillis() + millisSince(this.latestNanos);
-		for (Plan offer : Iterables.concat(offers, this.latest.getUpcomingList())) {
+		for (Plan offer : Stream.concat(offers.stream(), this.latest.getUpcomingList().stream()).toList()) {
 			long able = millisSince(this.registrar.ableSinceNanos(offer.getKey()));
 			try {
 				plans.add(new Planner(offer.getSchedule()).plan(offer, now, now - able, this.maxDelay.toMillis()));

@@ -57,9 +57,9 @@ class FootprintBudgetTests {
 
 	/**
 	 * The wake-ups per second of all Java threads of an idle instance, which needs about
-	 * 35. The budget detects a new thread that polls.
+	 * 27. The budget detects a new thread that polls.
 	 */
-	private static final int WAKE_UPS = 45;
+	private static final int WAKE_UPS = 35;
 
 	private static final int WINDOW_SECONDS = 10;
 
